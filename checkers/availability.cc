@@ -57,7 +57,7 @@ Verdict CheckAvailability(const History& history, const AvailabilityGoal& goal, 
   uint64_t invokes = 0;
   uint64_t oks = 0;
   for (const Op& op : history.ops()) {
-    if (op.process == kNemesis) continue;
+    if (op.process == kNemesis || op.recovery) continue;
     if (op.type == OpType::kInvoke) ++invokes;
     if (op.type == OpType::kOk) ++oks;
     // A service that has no cas is there all the same.

@@ -4,6 +4,7 @@
 #include "checkers/pn_counter.h"
 
 #include <algorithm>
+#include <optional>
 #include <vector>
 
 #include "checkers/witness.h"
@@ -81,7 +82,7 @@ Scan ScanCounter(const History& history) {
   std::vector<int64_t> uncertain;
   for (uint32_t i = 0; i < history.size(); ++i) {
     const Op& op = history[i];
-    if (op.process == kNemesis) continue;
+    if (op.process == kNemesis || op.recovery) continue;
     if (op.f == read && op.type == OpType::kOk && op.final) scan.final_reads.push_back(i);
     if (op.f != add) continue;
     const bool open = op.type == OpType::kInvoke && history.pair(i) == History::kNone;
@@ -149,9 +150,28 @@ Anomaly WrongRead(const History& history, uint32_t i, const Scan& scan) {
   return {"wrong-final-read", std::move(witness)};
 }
 
+// Before the final reads and after them, a read may lag. It must still be within the sums of the additions so far.
+std::optional<Anomaly> FirstImpossibleRead(const History& history) {
+  const Atom add("add"), read("read");
+  int64_t least = 0, greatest = 0;
+  for (const Op& op : history.ops()) {
+    const bool is_first_half = op.type == OpType::kInvoke || history.pair(op.index.value()) == History::kNone;
+    if (op.f == add && is_first_half && op.value.is_int()) {
+      int64_t& sum = op.value.AsInt() < 0 ? least : greatest;
+      if (__builtin_add_overflow(sum, op.value.AsInt(), &sum)) break;
+    }
+    if (op.f != read || op.type != OpType::kOk || is_first_half || !op.value.is_int()) continue;
+    if (least <= op.value.AsInt() && op.value.AsInt() <= greatest) continue;
+    const Json positions = Positions(history, op.index.value());
+    return Anomaly{"impossible-sum", Json::ObjectOf({{"read", positions}, {"value", op.value}, {"least", least},
+                                                 {"greatest", greatest}})};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
-Verdict CheckPnCounter(const History& history, const CheckOptions&) {
+Verdict CheckPnCounter(const History& history, const CheckOptions& options) {
   const Scan scan = ScanCounter(history);
   Verdict verdict;
   if (!scan.trouble.empty()) {
@@ -166,7 +186,10 @@ Verdict CheckPnCounter(const History& history, const CheckOptions&) {
     errors.push_back(ToJson(history[i]));
     if (errors.size() <= kMaxAnomaliesOfAKind) verdict.anomalies.push_back(WrongRead(history, i, scan));
   }
-  if (!errors.empty()) verdict.valid = Validity::kInvalid;
+  if (errors.empty() && options.parity == Parity::kOurs) {
+    if (std::optional<Anomaly> read = FirstImpossibleRead(history)) verdict.anomalies.push_back(*std::move(read));
+  }
+  if (!verdict.anomalies.empty()) verdict.valid = Validity::kInvalid;
   verdict.answers = static_cast<int64_t>(reads.size());
   verdict.missing = "no final read succeeded";
   verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)},

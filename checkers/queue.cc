@@ -6,6 +6,7 @@
 
 #include "absl/container/node_hash_map.h"
 #include "absl/types/span.h"
+#include "checkers/recovery_operations.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
 
@@ -146,7 +147,7 @@ Verdict CheckQueue(const History& history, const CheckOptions&) {
   return verdict;
 }
 
-Verdict CheckTotalQueue(const History& history, const CheckOptions&) {
+static Verdict CheckDrainedQueue(const History& history) {
   Verdict verdict;
   Elements elements;
   if (const uint32_t drain = Count(history, &elements); drain != History::kNone) {
@@ -184,6 +185,10 @@ Verdict CheckTotalQueue(const History& history, const CheckOptions&) {
     verdict.details.Set(bag.name, std::move(members));
   }
   return verdict;
+}
+
+Verdict CheckTotalQueue(const History& history, const CheckOptions&) {
+  return CheckAroundFinalReads(history, CheckDrainedQueue);
 }
 
 }  // namespace gyre

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/recovery_operations.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
 
@@ -40,7 +41,7 @@ std::string SetInWords(const std::vector<Json>& values) {
   return text + "}";
 }
 
-Verdict CheckSet(const History& history, const CheckOptions&) {
+static Verdict CheckLastRead(const History& history) {
   std::vector<Json> asked, acknowledged;
   uint32_t read = History::kNone;
   for (uint32_t i = 0; i < history.size(); ++i) {
@@ -84,5 +85,7 @@ Verdict CheckSet(const History& history, const CheckOptions&) {
                                     {"unexpected", SetInWords(unexpected)}});
   return verdict;
 }
+
+Verdict CheckSet(const History& history, const CheckOptions&) { return CheckAroundFinalReads(history, CheckLastRead); }
 
 }  // namespace gyre

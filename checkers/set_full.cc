@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/recovery_operations.h"
 #include "checkers/set_full_scan.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
@@ -268,7 +269,7 @@ class SetFull {
 }  // namespace
 
 Verdict CheckSetFull(const History& history, const CheckOptions& options, const SetFullOptions& set) {
-  return SetFull(history, options, set).Run();
+  return CheckAroundFinalReads(history, [&](const History& part) { return SetFull(part, options, set).Run(); });
 }
 
 }  // namespace gyre

@@ -104,16 +104,28 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> WorkloadProgram::Start(const Pr
                                                                         const std::string& directory, Duration limit,
                                                                         const std::function<void()>& before_exec) {
   std::unique_ptr<WorkloadProgram> started(new WorkloadProgram(limit));
+  started->program_ = program;
+  started->directory_ = directory;
   absl::Status status = started->Spawn(program, directory, before_exec);
   if (status.ok()) status = started->Describe();
   if (!status.ok()) return status;
   return started;
 }
 
-WorkloadProgram::~WorkloadProgram() {
+WorkloadProgram::~WorkloadProgram() { Stop(); }
+
+void WorkloadProgram::Stop() {
   if (pid_ <= 0) return;
   kill(-pid_, SIGKILL);
-  WaitForChild(pid_);
+  WaitForChild(std::exchange(pid_, 0));
+}
+
+absl::Status WorkloadProgram::Restart() {
+  Stop();
+  printed_.clear();
+  received_.clear();
+  const absl::Status status = Spawn(program_, directory_, {});
+  return status.ok() ? Ask(Json::ObjectOf({{"type", "describe"}}), "workload").status() : status;
 }
 
 absl::Status WorkloadProgram::Spawn(const Program& program, const std::string& directory,

@@ -54,6 +54,9 @@ class WorkloadProgram {
 
   const WorkloadDescription& description() const { return description_; }
 
+  // A program exits after an exception in the user's code.
+  absl::Status Restart();
+
   // Sends a request, answers the program's questions, and returns the field `field` of its response.
   absl::StatusOr<Json> Ask(const Json& request, std::string_view field, Answerer answer);
   absl::StatusOr<Json> Ask(const Json& request, std::string_view field);
@@ -70,7 +73,11 @@ class WorkloadProgram {
   absl::StatusOr<Json> Receive(const Json& request);
   absl::Status Mistake(const Json& request, std::string_view what);
 
+  void Stop();
+
   const Duration limit_;
+  Program program_;
+  std::string directory_;
   pid_t pid_ = 0;
   ScopedFd socket_;
   ScopedFd output_;      // a pipe with the program's stdout and stderr

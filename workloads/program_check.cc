@@ -109,6 +109,29 @@ absl::StatusOr<Verdict> CheckInvariants(WorkloadProgram& program, const History&
   return verdict;
 }
 
+// A check may compare a final result with all operations, so it must never see one together with a later operation.
+// To check the later operations, each final operation gets an unknown outcome, as if it had timed out.
+absl::StatusOr<Verdict> CheckInvariantsOfAllPhases(WorkloadProgram& program, const History& history,
+                                                   std::vector<UserCall> calls, const CheckOptions& options) {
+  const auto recovery = std::ranges::find_if(calls, [&](const UserCall& call) { return history[call.invoke].recovery; });
+  if (recovery == calls.end() || std::ranges::none_of(history.ops(), &Op::final)) {
+    return CheckInvariants(program, history, calls, options);
+  }
+  absl::StatusOr<Verdict> before = CheckInvariants(program, history, {calls.begin(), recovery}, options);
+  if (!before.ok() || before->valid == Validity::kInvalid || !program.description().checks) return before;
+  for (UserCall& call : calls) {
+    if (!history[call.invoke].final || call.outcome != OpType::kOk) continue;
+    call.outcome = OpType::kInfo;
+    std::erase_if(call.op.AsObject(), [](const Json::Member& field) { return field.first == "result"; });
+  }
+  // The control shows whether the check accepts a history without final results at all.
+  const absl::StatusOr<Verdict> control = CheckInvariants(program, history, {calls.begin(), recovery}, options);
+  if (absl::Status restarted = control.ok() ? absl::OkStatus() : program.Restart(); !restarted.ok()) return restarted;
+  if (!control.ok() || control->valid == Validity::kInvalid) return before;
+  absl::StatusOr<Verdict> whole = CheckInvariants(program, history, calls, options);
+  return whole.ok() && whole->valid != Validity::kInvalid ? before : whole;
+}
+
 absl::StatusOr<Verdict> CheckWithBuiltIn(const WorkloadDescription& description, const History& history,
                                          const CheckOptions& options) {
   if (absl::Status status = CheckCheckerOf(description); !status.ok()) return status;
@@ -154,7 +177,7 @@ absl::StatusOr<Verdict> CheckWithProgram(WorkloadProgram& program, const History
     add("model", CheckUserModel(history, calls, {description.initial, step, description.is_timed}));
   }
   if (status.ok() && (description.checks || description.checks_final)) {
-    add("invariants", CheckInvariants(program, history, calls, options));
+    add("invariants", CheckInvariantsOfAllPhases(program, history, calls, options));
   }
   if (status.ok() && !description.checker.empty()) add("checker", CheckWithBuiltIn(description, history, options));
   if (!status.ok()) return status;

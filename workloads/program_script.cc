@@ -132,7 +132,7 @@ absl::Status CheckStillGenerated(WorkloadProgram& program, const Script& script,
   std::map<std::string, Json::Array> succeeded;
   for (UserCall& call : UserCallsIn(history)) {
     const std::string f(history[call.invoke].f.text());
-    if (history[call.invoke].final) continue;
+    if (history[call.invoke].final || history[call.invoke].recovery) continue;
     missing.insert(f);
     if (call.outcome == OpType::kOk) succeeded[f].push_back(std::move(call.op));
   }

@@ -14,6 +14,7 @@
 #include "checkers/kafka/lag.h"
 #include "checkers/kafka/orders.h"
 #include "checkers/kafka/results.h"
+#include "checkers/recovery_operations.h"
 #include "sim/base/concat.h"
 
 namespace gyre {
@@ -291,12 +292,14 @@ class Judgement {
 }  // namespace
 
 Verdict CheckKafka(const History& history, const CheckOptions& options, const KafkaOptions& kafka) {
-  KafkaHistory read = ReadKafkaHistory(history);
-  if (read.unreadable.empty()) return Judgement(history, options, kafka, std::move(read)).Run();
-  Verdict verdict;
-  verdict.valid = Validity::kUnknown;
-  verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"error", std::move(read.unreadable)}});
-  return verdict;
+  return CheckAroundFinalReads(history, [&](const History& part) {
+    KafkaHistory read = ReadKafkaHistory(part);
+    if (read.unreadable.empty()) return Judgement(part, options, kafka, std::move(read)).Run();
+    Verdict verdict;
+    verdict.valid = Validity::kUnknown;
+    verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"error", std::move(read.unreadable)}});
+    return verdict;
+  });
 }
 
 }  // namespace gyre

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
@@ -142,15 +143,14 @@ void ClientThreads::Dispatch(Emit emit, Instant now) {
   thread.op.process = thread.process;
   thread.op.type = OpType::kInvoke;
   thread.op.final = emit.final;
+  thread.op.recovery = is_probing_;
   thread.op.f = emit.f;
   thread.op.value = std::move(emit.value);
   thread.op.index = OpIndex(static_cast<uint32_t>(ops_.size()));
   thread.op.time = now;
   watch_.OnInvoke(emit.f.text());
-  if (!is_probing_) {
-    ops_.push_back(thread.op);
-    ++operations_;
-  }
+  ops_.push_back(thread.op);
+  ++operations_;
   generator_->Update(Refresh(now), thread.op, emit.thread);
   Act(thread, thread.client->Invoke(thread.op), now);
 }
@@ -289,8 +289,17 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
     }
   }
   generator_->Update(Refresh(now), ops_.back(), static_cast<int32_t>(thread.index));
-  if (is_probing_) ops_.pop_back();
   queue_->SetAlarm(step_, now);
+}
+
+// Two kinds of response are not operations. The harness checks the responses to setup requests. A response after the
+// timeout is dropped, and its operation has an unknown outcome.
+std::vector<Op> ClientThreads::TakeOps() {
+  const auto is_completion = [](const Op& op) { return op.process != kNemesis && op.type != OpType::kInvoke; };
+  const int64_t in_flight = std::ranges::count(threads_, true, &Thread::busy);
+  CHECK_THAT(std::cmp_equal(std::ranges::count_if(ops_, is_completion) + in_flight, operations_),
+             "a completed operation is missing from the history");
+  return std::move(ops_);
 }
 
 void ClientThreads::RecordNemesis(Atom f, Json asked, Json done, Instant now) {

@@ -49,7 +49,7 @@ class ClientThreads {
   // The message has reached a node that refuses connections. If it is a client's request, the request fails at once.
   void OnRefused(NodeId src, MessageId id, Instant now);
 
-  // Like StartPhase, but from now on operations stay out of the history.
+  // Like StartPhase, for the recovery check. No override can remove its operations.
   void StartProbes(GeneratorPtr generator, Instant at);
   ServiceWatch& watch() { return watch_; }
 
@@ -58,7 +58,7 @@ class ClientThreads {
 
   uint64_t operations() const { return operations_; }
   const std::vector<Op>& ops() const { return ops_; }
-  std::vector<Op> TakeOps() { return std::move(ops_); }
+  std::vector<Op> TakeOps();
 
  private:
   struct Thread {

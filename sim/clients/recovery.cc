@@ -116,6 +116,10 @@ std::vector<RunFinding> OutageFindings(const std::vector<Outage>& outages, const
   return findings;
 }
 
+RunFinding CrashLoopFinding(const std::string& node, const RecoveryCheck& check) {
+  return RecoveryFinding(node, Json::ObjectOf({{"what", "crash-loop"}}), check);
+}
+
 RunFinding UnhealthyFinding(const std::string& node, const Json& output, const RecoveryCheck& check) {
   Json facts = Json::ObjectOf({{"what", "never-healthy-again"}});
   if (output.is_string() && !output.AsString().empty()) facts.Set("output", output);

@@ -1,6 +1,6 @@
 // The recovery check: after all faults have ended, the workload's operations must succeed again. The check runs after
-// the final phase, and its operations (probes) stay out of the history, so it cannot change what a checker sees.
-// One thread.
+// the final phase, so that its operations (probes) cannot repair lost data before the final reads. Probes are part of
+// the history (checkers/recovery_operations.h). One thread.
 #pragma once
 
 #include <memory>
@@ -33,5 +33,7 @@ std::vector<RunFinding> OutageFindings(const std::vector<Outage>& outages, const
                                        const RecoveryCheck& check);
 // The finding for a container whose health check no longer passes.
 RunFinding UnhealthyFinding(const std::string& node, const Json& output, const RecoveryCheck& check);
+// The finding for a container without a health check, whose program exits after each restart.
+RunFinding CrashLoopFinding(const std::string& node, const RecoveryCheck& check);
 
 }  // namespace gyre

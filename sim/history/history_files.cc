@@ -39,6 +39,7 @@ void AppendJsonLine(const Op& op, std::string& out) {
   out.append(",\"value\":");
   op.value.AppendTo(out);
   if (op.final) out.append(",\"final\":true");
+  if (op.recovery) out.append(",\"recovery\":true");
   if (!op.exception.is_null()) {
     out.append(",\"exception\":");
     op.exception.AppendTo(out);
@@ -137,6 +138,7 @@ void AppendEdnLine(const Op& op, std::string_view value, std::string& out) {
   AppendFunction(op.f, out);
   out.append(", :value ").append(value);
   if (op.final) out.append(", :final? true");
+  if (op.recovery) out.append(", :recovery? true");
   if (!op.exception.is_null()) {
     out.append(", :exception ");
     AppendTo(ExceptionToEdn(op.exception), out);

@@ -94,7 +94,7 @@ void AddTo(DigestStream& digest, const Op& op) {
   digest.Add(op.index.value());
   digest.Add(static_cast<uint64_t>(op.time.ns()));
   digest.Add(static_cast<uint64_t>(static_cast<int64_t>(op.process.value())));
-  digest.Add(static_cast<uint64_t>(op.type) * 2 + (op.final ? 1 : 0));
+  digest.Add(static_cast<uint64_t>(op.type) * 2 + (op.final ? 1 : 0) + (op.recovery ? 8 : 0));
   digest.Add(op.f.text());
   thread_local std::string text;  // kept for its capacity
   const auto add = [&digest](const Json& json) {

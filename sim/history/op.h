@@ -25,6 +25,7 @@ struct Op {
   ProcessId process;
   OpType type = OpType::kInvoke;
   bool final = false;  // of the final phase (Jepsen's :final? true)
+  bool recovery = false;  // of the recovery check, which comes last (sim/clients/recovery.h)
   Atom f;
   Instant time;
   Json value;

@@ -77,6 +77,7 @@ absl::Status FillFromJson(const Json& json, Op* op) {
     if (!f->is_string()) return absl::InvalidArgumentError("\"f\" must be a string");
     op->f = Atom(f->AsString());
   }
+  op->recovery = json.Find("recovery") != nullptr && *json.Find("recovery") == Json(true);
   for (const char* name : {"final", "final?"}) {
     const Json* final = json.Find(name);
     op->final = op->final || (final != nullptr && *final == Json(true));
@@ -109,6 +110,7 @@ absl::Status FillFromEdn(const Edn& form, Op* op) {
     return absl::InvalidArgumentError(":type must be :invoke, :ok, :fail or :info");
   }
   if (const Edn* f = map.Find("f")) op->f = Atom(f->text);
+  op->recovery = map.Find("recovery?") != nullptr && *map.Find("recovery?") == Edn::Bool(true);
   const Edn* final = map.Find("final?");
   op->final = final != nullptr && *final == Edn::Bool(true);
   for (const auto& [name, json] : {std::pair{"value", &op->value}, {"error", &op->error},

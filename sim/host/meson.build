@@ -37,6 +37,7 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'source/dwarf_index.cc', 'source/go_lines.cc', 'source/native_code.cc', 'source/python_frames.cc', 'source/python_runtime.cc', 'source/source_finder.cc',
   'source/elf_sections.cc', 'source/goroutine.cc', 'source/line_table.cc', 'source/own_code.cc', 'source/v8_frames.cc',
   'source/debug_file.cc', 'source/sampled_sites.cc', 'source/site_tables.cc',
+  'files/foreign_files.cc', 'tracee/start_arguments.cc',
   'source/python_layout.cc', 'start/container_mounts.cc', 'start/interface_files.cc', 'start/mount_owner.cc',
   'start/capabilities.cc', 'start/container_init.cc', 'start/image_files.cc', 'start/image_plan.cc', 'start/machine_files.cc', 'start/mounts.cc',
   'start/exec_error.cc', 'start/real_directory.cc', 'start/sandbox.cc', 'start/setup_report.cc', 'start/shared_volumes.cc', 'start/stub.cc', 'start/user_namespace.cc', container_init_file, sdk_library_file,
@@ -51,6 +52,6 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   host_snapshot_files,
   'code/python_evaluation.cc', 'debug/stacks.cc', 'debug/standing.cc', 'start/moved_directories.cc', 'tracee/relocation.cc',
   'threads/slow_start.cc',
-  kwargs: host_code, dependencies: [history, host_arch_libraries, libdw, libzstd, threads])
-host = declare_dependency(link_with: host_lib, dependencies: [history, host_arch_libraries, libdw, libzstd, threads])
+  kwargs: host_code, dependencies: [history, host_arch_libraries, libdw, libzstd, test_output, threads])
+host = declare_dependency(link_with: host_lib, dependencies: [history, host_arch_libraries, libdw, libzstd, test_output, threads])
 subdir('debug')

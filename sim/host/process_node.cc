@@ -139,6 +139,7 @@ SandboxConfig ProcessNode::SandboxOfSpec() const {
   sandbox.is_unprivileged = spec_.is_unprivileged;
   sandbox.has_fault_command = spec_.command.has_value() && config_.nodes.size() > 1;
   if (sandbox.has_fault_command) sandbox.program.env.emplace_back(kFaultVariable, kFaultCommandOnHost);
+  AddReportVariable(spec_, &sandbox.program);
   sandbox.filter = filters_.usual;
   sandbox.filter_of_virtual_pids = filters_.of_virtual_pids;
   sandbox.shifted = config_.differ;

@@ -103,6 +103,7 @@ class Supervisor {
   void Take(const Request& request);
   void StartProgram();
   void CheckHealth();
+  void CheckUptime();
   void StopOverdue();
   void TakeWish();
   void SendNews(const std::string& fields) const;
@@ -287,8 +288,17 @@ void Supervisor::StartProgram() {
   if (!is_healthy_) check_at_ = started_at_;
 }
 
+// Without a health check, a program has recovered once it stays up for as long as Docker requires.
+void Supervisor::CheckUptime() {
+  const int64_t now = NowMs();
+  if (program_ != 0 && now - started_at_ >= RestartPolicy::kStableRunMs) return Reached("healthy");
+  if (program_ == 0 && now >= recheck_until_) return Missed("healthy", "");
+  check_at_ = now + kCheckEveryMs;
+}
+
 void Supervisor::CheckHealth() {
   check_at_ = kNever;
+  if (orders_.health.command.empty()) return CheckUptime();
   if (!checks_.empty()) return;
   checks_.emplace_back(orders_, orders_.health.command, Command::Output::kNotLogged);
   check_began_ = NowMs();
@@ -355,7 +365,8 @@ void Supervisor::OnProgramEnd(int status) {
     if (now - started_at_ >= RestartPolicy::kStableRunMs) {
       std::fprintf(stderr,
                    "{\"antithesis_assert\":{\"assert_type\":\"always\",\"condition\":false,\"message\":\"the program "
-                   "of the container does not end by itself\",\"details\":{\"status\":%d}}}\n",
+                   "of the container does not end by itself\",\"id\":\"restart-policy\","
+                   "\"details\":{\"status\":%d}}}\n",
                    status);
     }
     restart_at_ = now + *delay;
@@ -371,6 +382,7 @@ void Supervisor::OnProgramEnd(int status) {
   sync();
   is_completed_ = true;
   Reached("completed");
+  if (orders_.health.command.empty()) Reached("healthy");
   Missed("healthy", "its program has ended");
 }
 

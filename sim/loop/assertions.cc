@@ -150,6 +150,10 @@ void Assertions::ReadLine(uint32_t node, std::string_view line, Instant now) {
 
 // REQUIRES: it has a kind and a message.
 void Assertions::Judge(uint32_t node, const Json& assertion, Instant now) {
+  if (const Json* details = assertion.Find("details"); details && TextOf(assertion, "id") == "restart-policy") {
+    const Json* status = details->Find("status");
+    if (excuses_exit && status != nullptr && status->is_int() && excuses_exit(node, status->AsInt(), now)) return;
+  }
   const AssertionKind& kind = *KindOf(assertion);
   const bool hit = FlagOf(assertion, "hit", true);  // else it is only announced
   const bool holds = FlagOf(assertion, "condition", true);

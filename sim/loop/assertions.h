@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -42,6 +43,9 @@ class Assertions {
   std::optional<Instant> setup_complete_at() const { return setup_complete_at_; }
   // Those of the run so far, sorted.
   std::vector<AssertionSeen> Seen() const;
+
+  // A container's init reports an exit under a restart policy as a false assertion. Returns whether to ignore it.
+  std::function<bool(uint32_t node, int64_t status, Instant now)> excuses_exit;
 
  private:
   void ReadLine(uint32_t node, std::string_view line, Instant now);

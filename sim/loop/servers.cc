@@ -11,6 +11,7 @@
 #include "absl/types/span.h"
 #include "sim/base/check.h"
 #include "sim/base/colors.h"
+#include "sim/base/concat.h"
 #include "sim/loop/assertion_line.h"
 #include "sim/net/port_unreachable.h"
 #include "sim/test_output/error_line.h"
@@ -400,6 +401,19 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
     facts.Set("failure", std::move(failure));
   }
   AddFinding(node, {death.by_signal ? "signal" : "exit", std::move(facts), !is_excused}, now);
+}
+
+void Servers::ExcuseRestarts(std::function<bool()> follows_fault) {
+  assertions_.excuses_exit = [this, follows_fault](uint32_t node, int64_t status, Instant now) {
+    std::string log = WithoutColors(servers_[node].log_tail);
+    log.resize(std::min(log.size(), log.rfind("{\"antithesis_assert")));
+    if (status > kStatusOfSignals || EndsWithDefect(log) || !follows_fault()) return false;
+    servers_[node].has_excused_restart = true;
+    Json facts = Json::ObjectOf({{"what", "restarted-by-policy"}, {"how", Concat("exit ", status)}});
+    if (!log.empty()) facts.Set("stderr", log.substr(log.size() - std::min(log.size(), kLogTailBytes)));
+    AddFinding(node, {"exit", std::move(facts), false}, now);
+    return true;
+  };
 }
 
 // A fault has ended the node.

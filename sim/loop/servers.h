@@ -146,6 +146,9 @@ class Servers {
   const std::optional<Json>& stuck() const { return stuck_; }
   // The pairs of messages that the servers under test took.
   const DeliveryPairs& pairs() const { return pairs_; }
+  // While `follows_fault` holds, an exit under a restart policy is a warning, unless it is a crash.
+  void ExcuseRestarts(std::function<bool()> follows_fault);
+  bool HasExcusedRestart(uint32_t node) const { return servers_[node].has_excused_restart; }
   const Assertions& assertions() const { return assertions_; }
   // The clients that still run and have exchanged no message. A client that uses messages may run until the end, as a
   // node does.
@@ -163,6 +166,7 @@ class Servers {
     std::vector<Packet> late_packets;   // arrived during its last step: its kernel answers them when it has ended
     std::string death;
     bool killed = false;                // by a fault: it may start again
+    bool has_excused_restart = false;   // the recovery check must then see it stay up
     bool has_excused_exit = false;      // then it counts as killed
     bool has_process_fault = false;
     std::optional<Successor> successor;  // from a graceful stop until its next start

@@ -86,6 +86,7 @@ class Simulation {
     harness_.OnStopFaults([this](Duration time, Instant now) {
       if (phase_ == Phase::kMain) faults_.Suspend(time, now);
     });
+    servers_.ExcuseRestarts([this] { return config_.recover_within > Duration() && !faults_.Past().empty(); });
     if (hooks.engine == nullptr) return;
     engine_.emplace(&config, &hooks, &struck_, &queue_, &transit_, &packet_transit_, &servers_, &faults_);
   }
@@ -111,6 +112,8 @@ class Simulation {
   void ContinueAwaiting(Instant now);
   void GiveUpTests(Instant now);
   void CheckRecovery(Instant now);
+  bool HasHealthCheck(uint32_t node) const { return std::ranges::count(config_.health_checked, struck_[node]) > 0; }
+  std::vector<uint32_t> WatchedServices() const;
   void CheckHealth(Instant now);
   void ReportRecovery(Instant now);
   void Enter(Phase phase, Instant now);
@@ -256,7 +259,8 @@ void Simulation::Dispatch(Instant now, const Event& event) {
   const bool is_ending = phase_ == Phase::kRecovery || phase_ == Phase::kFinal;
   if (is_ending && findings_.has_crash() && !skips_final_) CancelFinalPhase(now);
   if (phase_ == Phase::kAwaitTests) ContinueAwaiting(now);
-  if (phase_ == Phase::kHealth && !harness_.awaits_health()) ReportRecovery(now);
+  if (phase_ == Phase::kProbe && findings_.has_crash()) clients_.Drain();
+  if (phase_ == Phase::kHealth && (!harness_.awaits_health() || findings_.has_crash())) ReportRecovery(now);
 }
 
 absl::Status Simulation::OnFaultRequest(std::string_view text, Instant now) {
@@ -385,7 +389,7 @@ void Simulation::CheckRecovery(Instant now) {
   const bool can_probe = probes_ != nullptr && clients_.watch().has_served();
   const bool has_failed = findings_.invalidated() || failure_.has_failed();
   const bool is_wanted = !faults_.Past().empty() && config_.recover_within > Duration() && !has_failed;
-  if (!is_wanted || (!can_probe && config_.health_checked.empty())) return End(EndReason::kCompleted, Json(), now);
+  if (!is_wanted || (!can_probe && WatchedServices().empty())) return End(EndReason::kCompleted, Json(), now);
   tests_deadline_ = Instant::Max();
   queue_.ClearAlarm(tests_alarm_);
   net_before_probes_ = transit_.stats();
@@ -397,14 +401,21 @@ void Simulation::CheckRecovery(Instant now) {
   clients_.StartProbes(Probes(probes_, &clients_.watch(), round, deadline), now);
 }
 
+std::vector<uint32_t> Simulation::WatchedServices() const {
+  std::vector<uint32_t> nodes;
+  for (uint32_t node = 0; node < config_.nodes.size(); ++node) {
+    if (HasHealthCheck(node) || servers_.HasExcusedRestart(node)) nodes.push_back(node);
+  }
+  return nodes;
+}
+
 void Simulation::CheckHealth(Instant now) {
   // One run of a health check may outlast the limit.
   constexpr Duration kLongestHealthCheck = Seconds(600);
   phase_ = Phase::kHealth;
   const Duration limit = std::max(Duration(), *faults_.healed_at() + config_.recover_within - now);
-  for (uint32_t node = 0; node < config_.nodes.size(); ++node) {
-    const bool has_check = std::count(config_.health_checked.begin(), config_.health_checked.end(), struck_[node]) > 0;
-    if (has_check && !servers_.IsStopped(node) && servers_.death(node).empty()) harness_.CheckHealth(node, limit, now);
+  for (const uint32_t node : WatchedServices()) {
+    if (!servers_.IsStopped(node) && servers_.death(node).empty()) harness_.CheckHealth(node, limit, now);
   }
   tests_deadline_ = now + limit + kLongestHealthCheck;
   queue_.SetAlarm(tests_alarm_, tests_deadline_);
@@ -417,7 +428,8 @@ void Simulation::ReportRecovery(Instant now) {
   const std::vector<std::string>& asked = config_.asked.empty() ? config_.nodes : config_.asked;
   std::vector<RunFinding> found = OutageFindings(clients_.watch().Outages(), asked, check);
   for (const auto& [node, output] : harness_.Unhealthy()) {
-    found.push_back(UnhealthyFinding(struck_[node], output, check));
+    const std::string& name = struck_[node];
+    found.push_back(HasHealthCheck(node) ? UnhealthyFinding(name, output, check) : CrashLoopFinding(name, check));
   }
   // A crash during the check explains the outage better.
   if (findings_.invalidated()) found.clear();

@@ -8,6 +8,7 @@
 #include "absl/strings/str_replace.h"
 #include "sim/base/check.h"
 #include "sim/base/digest.h"
+#include "sim/test_output/report_options.h"
 #include "sim/test_output/test_failure.h"
 
 namespace gyre {
@@ -16,7 +17,7 @@ namespace {
 constexpr size_t kOutputInAnswer = 2000;       // bytes
 constexpr size_t kMaxListedOutput = 32 << 20;  // bytes that are searched for all failed tests
 constexpr int kStatusOfSignals = 128;          // as in a shell
-constexpr int kStatusOfNoTests = 5;            // of pytest and unittest
+constexpr int kStatusesOfNoTests[] = {0, 5};  // pytest and unittest exit with 5
 constexpr int kCrashCode = 13;                 // the protocol's code for an unknown outcome
 
 std::string ReplyTo(const Json& request, Json body) {
@@ -69,6 +70,7 @@ class CommandNode : public Node {
     is_overdue_ = now >= stop_at_;
     result = is_overdue_ ? program_->Kill(now) : program_->Step(now, {}, until);
     if (!result.death.has_value()) result.wake_at = std::min(result.wake_at, std::max(stop_at_, result.output_at));
+    RemoveReportNotices(&result.log);
     KeepOutput(result.log, result.death.has_value());
     if (!result.death.has_value()) return result;
     result.lines = {ReplyTo(std::exchange(run_, Json()), AnswerFor(*result.death, std::move(result.test_reports)))};
@@ -120,9 +122,9 @@ class CommandNode : public Node {
       tests_.results = ReadTestResults(tail_, reports);
       if (is_cut_ || death.by_signal || death.code > kStatusOfSignals) tests_.results.counted.reset();
     }
-    if (!is_cut_ && !death.by_signal && (death.code == 0 || death.code == kStatusOfNoTests) && ReportsNoTests(tail_)) {
-      tests_.ran_no_test = true;
-    }
+    const bool may_be_empty = !death.by_signal && std::ranges::count(kStatusesOfNoTests, death.code) > 0;
+    if (!is_cut_ && may_be_empty && ReportsNoTests(tail_, reports)) tests_.ran_no_test = true;
+    tests_.list = ListTests(is_cut_ ? std::string_view() : tail_, reports);
     const std::string digest = output_digest_.Get().Hex();
     if (death.by_request && !is_overdue_)
       return Json::ObjectOf({{"type", "error"}, {"code", kCrashCode}, {"digest", digest}});

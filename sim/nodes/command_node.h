@@ -13,6 +13,7 @@ namespace gyre {
 struct TestsOfCommand {
   bool lists_failures = false;  // an input: keep enough output to fill `results`
   TestResults results = {};     // of the last run that failed
+  TestList list = {};           // of the last run
   bool ran_no_test = false;     // a run's test runner reported that no test ran
 };
 

@@ -62,6 +62,12 @@ std::string_view ErrorLineOf(std::string_view log) {
   return error != lines.rend() && has_trace ? ToStd(absl::StripAsciiWhitespace(*error)) : LastLineOf(log);
 }
 
+bool EndsWithDefect(std::string_view log) {
+  const std::string_view error = ErrorLineOf(log);
+  return MentionsAssertion(ToAbsl(error)) || error.starts_with("panic: runtime error") ||
+         error.starts_with("fatal error: ");
+}
+
 std::string_view FailedAssertionOf(std::string_view log) {
   if (ErrorLineOf(log) != LastLineOf(log)) return "";
   const std::vector<absl::string_view> lines = FilledLinesOf(log);

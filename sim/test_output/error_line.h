@@ -17,4 +17,7 @@ std::string_view ErrorLineOf(std::string_view log);
 // stack trace that ErrorLineOf knows.
 std::string_view FailedAssertionOf(std::string_view log);
 
+// Whether the error line is a failed assertion, or a runtime's equivalent of a segmentation fault.
+bool EndsWithDefect(std::string_view log);
+
 }  // namespace gyre

@@ -1,7 +1,7 @@
 expat = dependency('expat', include_type: 'system')
 test_output_lib = static_library('test_output',
-  'error_line.cc', 'go_runner.cc', 'java_runners.cc', 'javascript_runners.cc', 'junit_xml.cc', 'native_runners.cc',
+  'error_line.cc', 'go_runner.cc', 'java_runners.cc', 'javascript_runners.cc', 'native_runners.cc',
   'python_runners.cc', 'ruby_runners.cc', 'runner_commands.cc', 'runners.cc', 'single_test.cc', 'test_counts.cc',
-  'test_failure.cc',
+  'report_options.cc', 'reports.cc', 'test_failure.cc', 'test_list.cc',
   kwargs: hot_code, dependencies: [base, expat])
 test_output = declare_dependency(link_with: test_output_lib, dependencies: [base])

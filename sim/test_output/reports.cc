@@ -1,7 +1,8 @@
-// JUnit XML, the report that most runners can write, parsed by Expat.
+// The reports that runners write: JUnit XML, parsed by Expat, and the JSON of jest and RSpec.
 #include <expat.h>
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/base/concat.h"
@@ -46,6 +47,11 @@ class JunitXmlReader {
       const std::string_view owner = Attribute(fields, "classname");
       const std::string_view name = Attribute(fields, "name");
       test_ = owner.empty() || name.starts_with(owner) ? std::string(name) : Concat(owner, ".", name);
+      is_skipped_ = ContainsAny(Attribute(fields, "status"), {"disabled", "notrun"});
+      has_failed_ = false;
+    } else if (element == "skipped") {
+      // An expected failure has run.
+      is_skipped_ = Attribute(fields, "type") != "pytest.xfail";
     } else if (element == "failure" || element == "error") {
       ++listed_;
       is_in_failure_ = true;
@@ -56,8 +62,10 @@ class JunitXmlReader {
 
   void End(std::string_view element) {
     if (element == "testsuite") --suite_depth_;
+    if (element == "testcase") (is_skipped_ ? results_.list.skipped : results_.list.ran).push_back(test_);
     if (element != "failure" && element != "error") return;
     is_in_failure_ = false;
+    if (std::exchange(has_failed_, true)) return;
     const std::string& text = Trimmed(message_).empty() ? details_ : message_;
     results_.failures.push_back(WithMessage(test_, MessageAt(SplitLines(text), 0)));
   }
@@ -67,17 +75,44 @@ class JunitXmlReader {
   size_t declared_ = 0;
   size_t listed_ = 0;
   bool is_in_failure_ = false;
+  bool is_skipped_ = false;
+  bool has_failed_ = false;
   std::string test_;
   std::string message_;
   std::string details_;
 };
 
+// Finds the objects with a test's name and status, at any depth.
+void AddTestsOfJson(const Json& json, TestResults* results) {
+  const Json* name = json.Find(json.Find("fullName") == nullptr ? "full_description" : "fullName");
+  const Json* status = json.Find("status");
+  if (name != nullptr && name->is_string() && status != nullptr) {
+    const bool has_failed = *status == Json("failed");
+    (has_failed || *status == Json("passed") ? results->list.ran : results->list.skipped).push_back(name->AsString());
+    if (has_failed) results->failures.push_back(WithMessage(name->AsString(), ""));
+  }
+  for (const char* field : {"assertionResults", "examples", "testResults"}) {
+    const Json* parts = json.Find(field);
+    if (parts == nullptr || !parts->is_array()) continue;
+    for (const Json& part : parts->AsArray()) AddTestsOfJson(part, results);
+  }
+}
+
+bool ReadReport(const std::string& report, TestResults* results) {
+  if (!report.starts_with('{')) return JunitXmlReader(results).Read(report);
+  const absl::StatusOr<Json> json = ParseJson(report);
+  if (json.ok()) AddTestsOfJson(*json, results);
+  // jest lists no test for a file that it cannot load.
+  const Json* unloaded = json.ok() ? json->Find("numRuntimeErrorTestSuites") : nullptr;
+  return json.ok() && (unloaded == nullptr || *unloaded == Json(0));
+}
+
 }  // namespace
 
-TestResults ReadJunitXml(const std::vector<std::string>& reports) {
+TestResults ReadReports(const std::vector<std::string>& reports) {
   TestResults results;
   bool is_whole = true;
-  for (const std::string& report : reports) is_whole = JunitXmlReader(&results).Read(report) && is_whole;
+  for (const std::string& report : reports) is_whole = ReadReport(report, &results) && is_whole;
   if (is_whole) results.counted = results.failures.size();
   return results;
 }

@@ -17,6 +17,7 @@ struct TestCommand {
   std::vector<std::pair<std::string, std::string>> env;
   // Whether words[0] is a binary that contains the text. Most compiled tests have no telling name.
   absl::FunctionRef<bool(std::string_view text)> binary_contains;
+  std::string package_json = {};  // of the command's directory
 };
 
 // Returns an empty string if the command is proven to have run every test, and to have no other reason for its exit

@@ -39,10 +39,11 @@ TestResults ReadRspec(Lines lines);
 TestResults ReadTap(Lines lines);
 TestResults ReadUnittest(Lines lines);
 TestResults ReadVitest(Lines lines);
-TestResults ReadJunitXml(const std::vector<std::string>& reports);
+TestResults ReadReports(const std::vector<std::string>& reports);
 
-// The tests that ran, by the summaries of all runners. Returns nullopt if the output has no summary.
-std::optional<int64_t> CountTestsThatRan(Lines lines);
+// The tests that ran, by the summaries of all runners. Returns nullopt if the output has no summary. With
+// `has_reports`, it leaves out the runners that write one.
+std::optional<int64_t> CountTestsThatRan(Lines lines, bool has_reports = false);
 
 // The exception that ends the last Python traceback.
 std::optional<TestFailure> OfLastTraceback(std::string_view test, Lines lines);

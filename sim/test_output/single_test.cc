@@ -129,16 +129,16 @@ Arguments SelectInJest(const RunnerCall& call) {
                 {"-t", WholeMatchOf(absl::StrReplaceAll(call.test, {{" › ", " "}}))});
 }
 
-// "a.test.js > shop > known". The name that vitest matches may start with a space. Files add up, so the file is only
-// added to a command that names none.
+// "a.test.js > shop > known". The name that vitest matches may start with a space, and has the ">" since version
+// 5. Files add up, so the file is only added to a command that names none.
 Arguments SelectInVitest(const RunnerCall& call) {
   if (!Contains(call.test, " > ")) return {};
-  const std::string name = absl::StrReplaceAll(ToAbsl(TextAfter(call.test, " > ")), {{" > ", " "}});
+  const std::string name = absl::StrReplaceAll(QuotedForRegex(TextAfter(call.test, " > ")), {{" > ", " (> )?"}});
   const std::string file(TextBefore(call.test, " > "));
   const Arguments kept = WithoutOptions(call.arguments, "--testNamePattern -t");
   const auto may_be_file = [](const std::string& word) { return word != "run" && !word.starts_with('-'); };
   const bool adds_file = !Contains(file, " ") && std::ranges::none_of(kept, may_be_file);
-  return Joined(Joined(kept, {"-t", Concat("^ ?", QuotedForRegex(name), "$")}),
+  return Joined(Joined(kept, {"-t", Concat("^ ?", name, "$")}),
                 adds_file ? Arguments{file} : Arguments());
 }
 

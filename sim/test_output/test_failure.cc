@@ -87,13 +87,26 @@ TestResults ReadRunners(Lines lines) {
 }
 
 // npm prints "> shop@1.0.0 test" and then "> jest --ci" for each script that it runs.
-std::string NpmScriptOf(Lines lines) {
+void ReadNpmScript(Lines lines, TestResults* results) {
   const std::vector<Lines> echoes = Sections(lines, [](std::string_view line) { return line.starts_with("> "); });
-  return echoes.size() == 2 && echoes[0].size() == 1 ? std::string(echoes[1][0].substr(2)) : "";
+  if (echoes.size() != 2 || echoes[0].size() != 1) return;
+  results->npm_name = echoes[0][0].substr(echoes[0][0].rfind(' ') + 1);
+  results->npm_script = echoes[1][0].substr(2);
 }
 
 bool MentionsCoverage(std::string_view line) {
   return Contains(absl::AsciiStrToLower(ToAbsl(line)), "coverage") || Contains(line, "% Stmts");
+}
+
+// A hook, or a file that does not load, is in no list once it is fixed.
+std::string ListedNameOf(const TestFailure& failure, std::string_view runner, const TestList& list) {
+  std::string_view name = failure.id.empty() ? failure.test : failure.id;
+  if (runner == "ctest") name = TextBefore(name, ": ");
+  if (runner == "unittest") name = name.substr(0, name.find(')') + 1);  // without the parameters of a subtest
+  const bool is_file = name.ends_with(".py") || name.ends_with("js") || name.ends_with(".ts") || name.ends_with(" ]");
+  if (is_file || ContainsAny(name, {"\" hook", "(line ", "._FailedTest", "Class (", "Module ("})) return "";
+  const bool lists_on_request = ContainsAny(runner, {"minitest", "mocha", "RSpec", "unittest"});
+  return lists_on_request || list.HasRun(name) ? std::string(name) : "";
 }
 
 TestResults ReadResults(Lines lines, const std::vector<std::string>& reports) {
@@ -101,8 +114,8 @@ TestResults ReadResults(Lines lines, const std::vector<std::string>& reports) {
   TestResults console = ReadCtest(lines, ReadRunners);
   if (console.failures.empty()) console = ReadRunners(lines);
   console.measures_coverage = std::ranges::any_of(lines, MentionsCoverage);
-  console.npm_script = NpmScriptOf(lines);
-  TestResults reported = ReadJunitXml(reports);
+  ReadNpmScript(lines, &console);
+  TestResults reported = ReadReports(reports);
   if (reported.failures.size() <= console.failures.size()) return console;
   // A report cannot show that the runner crashed after writing it, or stopped at the first failure.
   if (!console.failures.empty()) reported.counted.reset();
@@ -119,21 +132,31 @@ TestResults ReadTestResults(std::string_view output, const std::vector<std::stri
   return results;
 }
 
-bool ReportsNoTests(std::string_view output) {
-  return test_output::CountTestsThatRan(test_output::SplitLines(test_output::PlainText(output))) == 0;
+bool ReportsNoTests(std::string_view output, const std::vector<std::string>& reports) {
+  const TestResults reported = test_output::ReadReports(reports);
+  const bool has_reports = !reports.empty() && reported.is_complete();
+  const std::optional<int64_t> counted =
+      test_output::CountTestsThatRan(test_output::SplitLines(test_output::PlainText(output)), has_reports);
+  return reported.list.ran.empty() && (counted.has_value() ? *counted <= 0 : has_reports);
 }
 
 TestFailure FindTestFailure(std::string_view output, const std::vector<std::string>& reports) {
   const std::string plain = test_output::PlainText(output);
   const std::vector<std::string_view> lines = test_output::SplitLines(plain);
   const TestResults results = test_output::ReadResults(lines, reports);
-  return test_output::Truncated(results.failures.empty() ? test_output::ReadScript(lines) : results.failures[0]);
+  if (results.failures.empty()) return test_output::Truncated(test_output::ReadScript(lines));
+  TestFailure failure = results.failures[0];
+  failure.listed = test_output::ListedNameOf(failure, results.runner, ListTests(plain, reports));
+  return test_output::Truncated(std::move(failure));
 }
 
 Json ToJson(const TestFailure& failure) {
   if (failure.test.empty() && failure.assertion.empty()) return {};
   const std::string test = Concat(failure.test, failure.test.empty() || failure.assertion.empty() ? "" : ": ");
-  return Json::ObjectOf({{"headline", test + failure.assertion}, {"identity", test + failure.signature}});
+  Json json = Json::ObjectOf({{"headline", test + failure.assertion}, {"identity", test + failure.signature}});
+  if (!failure.test.empty()) json.Set("test", failure.test);
+  if (!failure.listed.empty()) json.Set("listed", failure.listed);
+  return json;
 }
 
 Json FailureOfResponse(const Json& response) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/base/json.h"
+#include "sim/test_output/test_list.h"
 
 namespace gyre {
 
@@ -22,6 +23,7 @@ struct TestFailure {
   // The assertion without values, such as counts and ids, that differ between two runs with the same bug.
   std::string signature = {};
   std::string id = {};  // the name in the runner's own list of failures, if that differs from `test`
+  std::string listed = {};  // the name for TestList::HasRun; empty: no list would have this test
 
   bool operator==(const TestFailure& other) const = default;
 };
@@ -40,24 +42,26 @@ struct TestResults {
   std::string runner = {};
   bool measures_coverage = false;  // a missed coverage target could be another reason for the exit status
   std::string npm_script = {};     // the only command that npm has echoed, if any
+  std::string npm_name = {};       // of that script
+  TestList list = {};              // of the reports
 
   // Whether the runner ended normally, and `failures` accounts for its count.
   bool is_complete() const { return counted == failures.size(); }
 };
 
-// `reports` are the JUnit XML files that the runner wrote. They replace the output, unless the output lists as many
+// `reports` are the files that the runner wrote. They replace the output, unless the output lists as many
 // failures: its names are the ones that users type.
 TestResults ReadTestResults(std::string_view output, const std::vector<std::string>& reports = {});
 
-// Whether the output has the summary of a test runner, and no summary counts a test that ran.
-bool ReportsNoTests(std::string_view output);
+// Whether there is a report or a summary of a test runner, and none has a test that ran.
+bool ReportsNoTests(std::string_view output, const std::vector<std::string>& reports = {});
 
 // The first failed test. For output of an unknown runner, the assertion is the last error line that is not a summary
 // such as "FAIL".
 TestFailure FindTestFailure(std::string_view output, const std::vector<std::string>& reports = {});
 
-// {"headline", "identity"}: the test's name with its assertion, and with its signature. Two runs have the same failure
-// if their identities are equal. Null if the output names neither a test nor an assertion.
+// {"headline", "identity"}: the test's name with its assertion, and with its signature. "test" and "listed" follow if
+// they are known. Null if the output names neither a test nor an assertion.
 Json ToJson(const TestFailure& failure);
 // The same for the `run_ok` response of a failed command.
 Json FailureOfResponse(const Json& response);

@@ -188,8 +188,8 @@ TEST_CASE("a command selects only the failed test, or is not built") {
       {"surefire", "mvn -o test", "mvn -o test -Dtest=shop.ShopTest#known -Dsurefire.failIfNoSpecifiedTests=false"},
       {"surefire", "mvn verify", ""},
       {"unittest-class", "python3 -m unittest", ""},
-      {"vitest", "vitest run", "vitest run -t ^ ?shop known$ a.test.js"},
-      {"vitest", "vitest run src", "vitest run src -t ^ ?shop known$"},
+      {"vitest", "vitest run", "vitest run -t ^ ?shop (> )?known$ a.test.js"},
+      {"vitest", "vitest run src", "vitest run src -t ^ ?shop (> )?known$"},
   };
   const auto read = [](const std::string& path) {
     return Concat(path.ends_with(".sh") ? "#!" : "\177ELF", " test.failfast GTEST_SHARD_INDEX");

@@ -141,7 +141,7 @@ TEST_CASE("the summary names what to look at first") {
   RunResult result = Result(Validity::kInvalid);
   result.simulation.findings = {{Instant(), "n1", "exit", Said("exited with status 3;\nlast lines"), true}};
   RunSummary summary = Summarize(Config(), result);
-  CHECK(summary.anomaly == "exit");
+  CHECK(summary.failure.anomaly == "exit");
   CHECK(LineOfResult(result) == "n1: exited with status 3;");
   CHECK(summary.operations == 3);
   const Json step = Json::ObjectOf({{"why", "same-process"}, {"from", 1}, {"to", 1}, {"process", 0}});
@@ -153,7 +153,7 @@ TEST_CASE("the summary names what to look at first") {
   result.anomalies = {Saying("Element 5")};
   Describe(Config(), "", &result);
   summary = Summarize(Config(), result);
-  CHECK(summary.anomaly == "not-of-the-model");
+  CHECK(summary.failure.anomaly == "not-of-the-model");
   CHECK(SummaryFromJson(ToJson(summary)).ok());
   CHECK(ToJson(*SummaryFromJson(ToJson(summary))).Dump() == ToJson(summary).Dump());
   CHECK(ToJson(summary).Dump() ==
@@ -173,7 +173,7 @@ TEST_CASE("the summary names what to look at first") {
   CHECK(SummaryFromJson(damaged).status().message() == Golden("@coverage-none-2"));
   RunResult unknown = Result(Validity::kUnknown);
   unknown.results = Json::ObjectOf({{"workload", Json::ObjectOf({{"error", "no poll was answered"}})}});
-  CHECK(Summarize(Config(), unknown).anomaly == "unknown");
+  CHECK(Summarize(Config(), unknown).failure.anomaly == "unknown");
   CHECK(LineOfResult(unknown) == "no poll was answered");
   result.simulation.reason = EndReason::kInterrupted;
   CHECK(StatusOf(Summarize(Config(), result)) == ExitStatus::kInterrupted);
@@ -215,10 +215,10 @@ TEST_CASE("a crash's site is how it ended and what it said last, without numbers
     RunResult result = Result(Validity::kInvalid);
     Json facts = Json::ObjectOf({{"what", "ended"}, {"how", row.how}, {"stderr", row.log}});
     result.simulation.findings = {{Instant(), "n1", row.kind, std::move(facts), true}};
-    CHECK(Summarize(Config(), result).site == row.site);
+    CHECK(SiteOf(Summarize(Config(), result).failure) == row.site);
     // What a checker found comes first, wherever a node crashed.
     result.anomalies = {Saying("Element 5")};
-    CHECK(Summarize(Config(), result).site.empty());
+    CHECK(SiteOf(Summarize(Config(), result).failure).empty());
   }
 }
 

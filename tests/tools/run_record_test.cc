@@ -38,7 +38,7 @@ RunRecord Sample() {
   record.result.wall_seconds = 1.5;
   record.result.operations = 100;
   record.result.messages = 512;
-  record.result.anomaly = "lost";
+  record.result.failure.anomaly = "lost";
   record.result.text = "element 5";
   record.nodes = {{"n1", "cc", 10, 20}};
   record.manifest = {{"/opt/node", "dd"}, {"/usr/lib/libc.so.6", "ee"}};

@@ -33,7 +33,7 @@ SeedFile Sample(const std::string& place) {
   record.result.seed = 17;
   record.result.valid = Validity::kInvalid;
   record.result.digest = "aa";
-  record.result.anomaly = "lost";
+  record.result.failure.anomaly = "lost";
   record.manifest = {{place + "/node", "dd"}, {"/usr/lib/libc.so.6", "ee"}};
   return seed;
 }

@@ -30,7 +30,7 @@ SweepOutcome Outcome(uint64_t seed, ExitStatus status, std::string anomaly, std:
   outcome.summary.valid = status == ExitStatus::kValid     ? Validity::kValid
                           : status == ExitStatus::kInvalid ? Validity::kInvalid
                                                            : Validity::kUnknown;
-  outcome.summary.anomaly = std::move(anomaly);
+  outcome.summary.failure.anomaly = std::move(anomaly);
   outcome.summary.wall_seconds = 0.25;
   outcome.text = std::move(text);
   outcome.replay = Concat("gyre replay store/echo/", seed);

@@ -44,8 +44,7 @@ TEST_CASE("a search ends at a run without a result, which is none that passes") 
 RunSummary Failed(const std::string& anomaly, const std::string& site = "", bool at_end = false) {
   RunSummary run;
   run.valid = Validity::kInvalid;
-  run.anomaly = anomaly;
-  run.site = site;
+  run.failure = {.anomaly = anomaly, .place = site, .message = site.substr(0, site.find(':'))};
   run.at_end = at_end;
   return run;
 }

@@ -71,7 +71,7 @@ class BisectRun {
       return ExitStatus::kNotReproduced;
     }
     if (!status.ok()) return Refuse(status);
-    console_.Print(Concat(bisector.failure().anomaly, ": ", bisector.headline(), "\n\n"));
+    console_.Print(Concat(bisector.failure().failure.anomaly, ": ", bisector.headline(), "\n\n"));
     console_.Print(NeededFaultsInWords(bisector.cause()));
     is_decided_by_fault_ = bisector.cause().flip.has_value() && !bisector.cause().blame.has_value();
     if (!is_decided_by_fault_) PrintCause(bisector.cause());
@@ -127,7 +127,7 @@ class BisectRun {
   }
 
   void PrintWhenVisible(const RunConfig& config, const Bisector& bisector) const {
-    const std::string& anomaly = bisector.failure().anomaly;
+    const std::string& anomaly = bisector.failure().failure.anomaly;
     const History* const history = bisector.history();
     if (const std::optional<size_t> seen = history ? FirstVisible(config, *history, anomaly) : std::nullopt) {
       const Op& op = (*history)[*seen];

@@ -21,6 +21,7 @@
 #include "tools/run/cores.h"
 #include "tools/run/run.h"
 #include "tools/search/aim.h"
+#include "tools/search/listing_run.h"
 #include "tools/store/store.h"
 
 namespace gyre {
@@ -50,7 +51,11 @@ std::optional<RunConfig> WithOnlyTest(const RunConfig& command, std::string_view
     return ReadFile(path == typed[0] ? command.program.bin : path).value_or("");
   };
   const Words single = CommandOfSingleTest(typed, output, test, read);
-  return single.empty() ? std::nullopt : std::optional(WithTestCommand(command, single));
+  if (single.empty()) return std::nullopt;
+  // A new version of the runner may read the filter differently.
+  RunConfig alone = WithTestCommand(command, single);
+  const ListingRun run = RunAndListTests(alone);
+  return run.ran_no_test || run.tests.ran.empty() ? std::nullopt : std::optional(std::move(alone));
 }
 
 bool NeedsPauses(const absl::StatusOr<StoredCause>& found) {
@@ -102,7 +107,7 @@ class TestAloneSearch {
     PauseAimer aimer(alone);
     aimer.Calibrate();
     const auto make = [&](size_t i) { return aimer.ConfigOf(i + 1); };
-    const FailureGate gate = {.anomaly = "", .site = "", .test = test};
+    const FailureGate gate = {.test = test};
     const std::optional<size_t> found =
         trials.First(kSeedsOfTestAlone, make, [&](const Trial& trial) { return gate.IsIn(trial.summary); });
     return found.has_value() ? std::optional(make(*found)) : std::nullopt;
@@ -130,11 +135,11 @@ class TestAloneSearch {
 }  // namespace
 
 absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const RunConfig& failing,
-                                             const RunSummary& failure, const WhyLateRequest& request,
+                                             const RunSummary& run, const WhyLateRequest& request,
                                              const Console& console) {
-  const FailedTests& failed = failure.failed_tests;
+  const FailedTests& failed = run.failed_tests;
   // A run that hangs or crashes after a failed test has a failure that is not that test's.
-  const bool is_of_test = !request.test.empty() || (!failed.names.empty() && failure.anomaly == "command-failed");
+  const bool is_of_test = !request.test.empty() || (!failed.names.empty() && run.failure.anomaly == "command-failed");
   if (!is_of_test || failed.runner.empty()) return FindWhyLate(failing, request, console);
   const std::string& test = request.test.empty() ? failed.names[0] : request.test;
   TestAloneSearch search(request, console);  // its time budget begins here

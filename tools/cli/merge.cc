@@ -73,7 +73,7 @@ class Merger {
     if (place->second.rules != outcome.rules) return;  // the same seed was another run
     const RunSummary& one = place->second.summary;
     const RunSummary& other = outcome.summary;
-    if (one.digest == other.digest && one.valid == other.valid && one.anomaly == other.anomaly) return;
+    if (one.digest == other.digest && one.valid == other.valid && one.failure.anomaly == other.failure.anomaly) return;
     different_ = true;
     console_.Complain(Concat("Seed ", outcome.seed, " has a different result in ", EscapeForTerminal(part), ": ",
                              ToString(other.valid), ", digest ", other.digest, "; keeping ", ToString(one.valid),

@@ -16,7 +16,7 @@ namespace {
 constexpr std::chrono::seconds kSearchBudget(600);
 
 bool IsSameOutcome(const RunSummary& recorded, const RunSummary& run) {
-  return run.digest == recorded.digest || (recorded.valid == Validity::kInvalid && IsSameFailure(recorded, run));
+  return run.digest == recorded.digest || (recorded.valid == Validity::kInvalid && MatchOf(recorded.failure, run) == FailureMatch::kSame);
 }
 
 }  // namespace

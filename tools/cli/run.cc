@@ -31,12 +31,14 @@
 #include "tools/run/seed_range.h"
 #include "tools/search/aim.h"
 #include "tools/search/command_seeds.h"
+#include "tools/search/listing_run.h"
 #include "tools/search/pauses.h"
 #include "tools/store/store.h"
 
 namespace gyre {
 namespace {
 
+constexpr char kAllSkipped[] = "No verdict: every test was skipped. To see why, add -v to the test command.";
 constexpr size_t kOutputLinesShown = 60;
 constexpr size_t kOutputBytesKept = 1 << 16;
 
@@ -197,7 +199,7 @@ class CommandRuns {
   bool IsOwnFault(RunSummary run) {
     if (run.valid != Validity::kInvalid || !FailsOnlyWithBreakpoints(aimer_.ConfigOf(run.seed))) return false;
     run.valid = Validity::kUnknown;
-    run.anomaly = "breakpoints";
+    run.failure = {"breakpoints"};
     run.text = Concat("Seed ", run.seed,
                       " fails only with gyre's line breakpoints, even if no thread pauses. This is not a bug in the "
                       "program. To test without breakpoints, add --sources none.");
@@ -206,13 +208,20 @@ class CommandRuns {
     return true;
   }
 
+  bool SkipsAllTests(const RunSummary& passed) const {
+    return passed.failed_tests.hides_skips && !config_.allow_network && RunAndListTests(config_).ran_no_test;
+  }
+
   absl::StatusOr<ExitStatus> RunOneSeed(uint64_t seed) {
     const absl::StatusOr<StoredRun> run = Show(aimer_.ConfigOf(seed), true);
     if (!run.ok()) return run.status();
     PrintEnd(*run);
     if (lines_.has_breakpoints && IsOwnFault(run->record.result)) return ExitStatus::kUnknown;
-    Count(run->record.result, run->status);
-    if (run->result.valid != Validity::kInvalid) return run->status;
+    const bool skips_all = run->status == ExitStatus::kValid && SkipsAllTests(run->record.result);
+    if (skips_all) console_.Print(Concat(kAllSkipped, "\n"));
+    const ExitStatus status = skips_all ? ExitStatus::kUnknown : run->status;
+    Count(run->record.result, status);
+    if (run->result.valid != Validity::kInvalid) return status;
     const std::string& store = options_.place.store;
     console_.Print(HintForCommand(config_, run->result));
     console_.Print(Concat("Seed ", seed, " fails. Why:  ", ProgramName(), " bisect",
@@ -248,7 +257,8 @@ class CommandRuns {
     for (const auto& [seed, run] : *runs) suite_.Add(run);
     const RunSummary* leaky = nullptr;
     const bool accepts_all = std::ranges::all_of(*runs, [&](const auto& each) { return suite_.Accepts(each.second); });
-    const std::string unproven = accepts_all && suite_.passed() == 0 ? suite_.WhyUnproven() : "";
+    std::string unproven = accepts_all && suite_.passed() == 0 ? suite_.WhyUnproven() : "";
+    if (!runs->empty() && suite_.passed() == runs->size() && SkipsAllTests(runs->begin()->second)) unproven = kAllSkipped;
     for (auto [seed, run] : *runs) {
       if (!suite_.Accepts(run)) return options_.keep_going ? ListFailures() : TellFailure(run, suite_.passed());
       if (!unproven.empty()) run.text = unproven;

@@ -40,7 +40,7 @@ absl::StatusOr<RecordedScenario> RecordScenario(const RunConfig& config, const F
   Unpin();
   if (!run.ok()) return run.status();
   const RunSummary& result = run->record.result;
-  RecordedScenario recorded = {{run->record, {result.anomaly, result.site}},
+  RecordedScenario recorded = {{run->record, {result.failure}},
                                config,
                                WithRecordedScript(config, run->result),
                                failure.IsIn(result)};
@@ -87,7 +87,7 @@ void PreferSturdyRival(const std::vector<VariantRun>& failing, uint64_t variants
 
 absl::StatusOr<Scenario> MakeScenario(const RunConfig& config, const RunSummary& recorded, uint64_t variants,
                                       const JobOptions& pool, const Console& console) {
-  const SavedFailure saved = {recorded.anomaly, recorded.site};
+  const SavedFailure saved = {recorded.failure};
   StatusLine progress(console);
   progress.Show("Recording the operations");
   absl::StatusOr<RecordedScenario> best = RecordScenario(config, GateOf(saved));

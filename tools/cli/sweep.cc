@@ -28,6 +28,7 @@
 #include "tools/cli/sweep_queries.h"
 #include "tools/cli/sweep_steps.h"
 #include "tools/cli/sweep_subject.h"
+#include "tools/explain/describe.h"
 #include "tools/explain/hints.h"
 #include "tools/explain/results.h"
 #include "tools/explain/sweep_report.h"
@@ -238,7 +239,7 @@ class Sweep {
       if (run->record.result.valid != Validity::kInvalid) SeedLimit::MarkStopped(&run->record.result);
       run->status = run->record.result.valid == Validity::kInvalid ? ExitStatus::kInvalid : ExitStatus::kUnknown;
     }
-    const absl::StatusOr<Json> against = RunOld(run->record.config, core);
+    const absl::StatusOr<Json> against = RunOld(run->record, core);
     if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
     std::vector<Census> counted;
     if (Trace trace = recorder.Take(); is_counted && trace.events_left_out == 0) {
@@ -260,14 +261,19 @@ class Sweep {
   }
 
   // In the child: how the run ends with the old program, under the same faults; null if there is no old program.
-  absl::StatusOr<Json> RunOld(const RunConfig& finished, int core) const {
+  absl::StatusOr<Json> RunOld(const RunRecord& finished, int core) const {
     if (!old_.has_value()) return Json();
-    const RunConfig config = old_->In(finished);
+    const RunConfig config = old_->In(finished.config);
     RunSurroundings surroundings;
     surroundings.core = core;
     surroundings.command = ShellCommand(config);
-    const absl::StatusOr<RunResult> result = Run(config, surroundings);
+    const absl::StatusOr<RunResult> result = RunAndDescribe(config, surroundings);
     if (!result.ok()) return result.status();
+    const EndReason reason = result->simulation.reason;
+    if (reason == EndReason::kSetupFailed && finished.result.reason != ToString(reason)) {
+      return absl::FailedPreconditionError(Concat("the old version does not start, so check its checkout and build: ",
+                                                  EscapeForTerminal(result->text)));
+    }
     SweepOutcome outcome;
     outcome.summary = Summarize(config, *result);
     outcome.status = StatusOf(outcome.summary);

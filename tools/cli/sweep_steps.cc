@@ -187,7 +187,7 @@ void SaveAsRegressionTest(const SweepOptions& options, const Console& console, S
   // The digest is that of the run before shrinking, which does not depend on the speed of the machine.
   constexpr size_t kDigestCharacters = 8;
   const std::string path =
-      Concat("seeds/", found->result.anomaly, "-", found->result.digest.substr(0, kDigestCharacters), ".json");
+      Concat("seeds/", found->result.failure.anomaly, "-", found->result.digest.substr(0, kDigestCharacters), ".json");
   Words save = {"save", end->shrunk, path, "--regression", "--jobs", Concat(options.pool.count())};
   // With so little time for shrinking, the user wants a quick answer, and variants of the large run are slow.
   if (options.shrink_budget < Seconds(1)) save.insert(save.end(), {"--nearby", "0"});

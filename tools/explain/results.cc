@@ -199,7 +199,7 @@ std::string Exceptions(const RunResult& result) {
 std::string Operations(const RunResult& result, const RunSummary& summary) {
   size_t counts[4] = {};
   for (const Op& op : result.simulation.history.ops()) {
-    if (op.process != kNemesis) ++counts[static_cast<size_t>(op.type)];
+    if (op.process != kNemesis && (!op.recovery || summary.in_recovery)) ++counts[static_cast<size_t>(op.type)];
   }
   return absl::StrFormat("%d (%d ok, %d fail, %d unknown)", summary.operations, counts[1], counts[2], counts[3]);
 }

@@ -15,7 +15,7 @@ namespace {
 // gyre does not guess the name of a test.
 std::string LabelOf(const SuiteReport::Test& test) {
   if (!test.name.empty()) return test.name;
-  if (test.first.anomaly != "command-failed") return test.first.anomaly;
+  if (test.first.failure.anomaly != "command-failed") return test.first.failure.anomaly;
   return test.first.failed_tests.names.empty() ? "(unnamed failure)" : "(incomplete test run)";
 }
 
@@ -44,7 +44,7 @@ bool SuiteReport::HasUnnamedFailure(const RunSummary& run) const {
   if (run.valid == Validity::kValid) return false;
   // A run that hangs after a failed test has both failures.
   const FailedTests& failed = run.failed_tests;
-  if (failed.names.empty() || run.anomaly != "command-failed") return true;
+  if (failed.names.empty() || run.failure.anomaly != "command-failed") return true;
   const auto is_ignored = [&](const std::string& name) { return IsIgnored(name); };
   return !failed.is_complete && std::ranges::all_of(failed.names, is_ignored);
 }
@@ -65,7 +65,7 @@ void SuiteReport::Add(const RunSummary& run) {
   if (HasUnnamedFailure(run)) names.emplace_back();
   for (const std::string& name : names) {
     auto test = std::ranges::find_if(tests_, [&](const Test& each) {
-      return each.name == name && (!name.empty() || NameOfFailure(each.first) == NameOfFailure(run));
+      return each.name == name && (!name.empty() || Compare(each.first.failure, run.failure) == FailureMatch::kSame);
     });
     if (test == tests_.end()) test = tests_.insert(test, {name, run, 0, !name.empty() && IsIgnored(name)});
     ++test->failures;
@@ -127,7 +127,7 @@ std::string SuiteReport::JUnit(const std::string& command) const {
   for (const Test& test : tests_) {
     const std::string result = test.is_ignored ? "<skipped message=\"ignored\"/>"
                                                : absl::StrFormat(R"(<failure type="%s" message="%s">%s</failure>)",
-                                                                 EscapedForXml(test.first.anomaly),
+                                                                 EscapedForXml(test.first.failure.anomaly),
                                                                  EscapedForXml(test.why), EscapedForXml(test.command));
     absl::StrAppendFormat(&xml, "  <testcase classname=\"gyre.%s\" name=\"%s\">\n    %s\n  </testcase>\n", suite,
                           EscapedForXml(LabelOf(test)), result);

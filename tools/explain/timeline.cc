@@ -133,6 +133,7 @@ std::vector<uint32_t> ChooseOperations(const RunResult& result) {
   };
   std::vector<uint32_t> chosen;
   for (uint32_t i = 0; i < history.size(); ++i) {
+    if (history[i].recovery && (named.empty() || i > last)) break;
     if (history[i].process != kNemesis && history[i].type == OpType::kInvoke) chosen.push_back(i);
   }
   std::stable_sort(chosen.begin(), chosen.end(), [&](uint32_t a, uint32_t b) { return rank(a) < rank(b); });
@@ -144,9 +145,11 @@ std::vector<uint32_t> ChooseOperations(const RunResult& result) {
 std::string RestOfOperations(const History& history, const std::vector<uint32_t>& chosen) {
   std::map<std::string, int64_t> more;
   for (const Op& op : history.ops()) {
-    if (op.process != kNemesis && op.type == OpType::kInvoke) ++more[std::string(op.f.text())];
+    if (op.process != kNemesis && op.type == OpType::kInvoke && !op.recovery) ++more[std::string(op.f.text())];
   }
-  for (const uint32_t i : chosen) --more[std::string(history[i].f.text())];
+  for (const uint32_t i : chosen) {
+    if (!history[i].recovery) --more[std::string(history[i].f.text())];
+  }
   return Rest("operations", more);
 }
 

@@ -106,7 +106,8 @@ bool IsUsersOwn(const Story& story) {
 // change nothing. In a small shrunk run, the other operations have caused the failure.
 void AddRemainingOperations(const Evidence& evidence, Story* story) {
   constexpr size_t kMaxOperations = 8;
-  const std::vector<Operation> operations = OperationsIn(evidence.history(), evidence.options());
+  std::vector<Operation> operations = OperationsIn(evidence.history(), evidence.options());
+  std::erase_if(operations, [&](const Operation& each) { return evidence.history()[each.invoke].recovery; });
   constexpr std::string_view kNameNoCause[] = {"exit", "invariant-violated", "signal", "unexpected-result"};
   const bool names_no_cause = std::ranges::count(kNameNoCause, story->kind) > 0;
   const bool has_cause = story->cause.has_value() && story->cause->blame.has_value();
@@ -182,12 +183,12 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   const RunSummary& summary = told->record.result;
   if (stories.empty() && summary.valid != Validity::kValid) {
     const Json* facts = results->Find("end");
-    const RunFinding end{Instant() + summary.virtual_time, "", summary.anomaly,
+    const RunFinding end{Instant() + summary.virtual_time, "", summary.failure.anomaly,
                          facts != nullptr ? *facts : Said(summary.text)};
     stories.push_back(TellFinding(end, *told->evidence));
   }
   std::stable_partition(stories.begin(), stories.end(),
-                        [&](const Story& story) { return story.kind == summary.anomaly; });
+                        [&](const Story& story) { return story.kind == summary.failure.anomaly; });
   absl::StatusOr<Cause> cause = ReadCause(directory, &told->record.config);
   if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
   if (cause.ok() && cause->pauses.has_value()) cause->pauses->native_command = NativeCommand(told->record.config);
@@ -197,7 +198,7 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   for (Story& story : stories) {
     AddRequests(*told->evidence, &story);
     if (IsReduced(told->record.config) && &story == stories.data()) AddRemainingOperations(*told->evidence, &story);
-    AddFaultMoments(*told->evidence, is_shrunk && story.kind == summary.anomaly, &story);
+    AddFaultMoments(*told->evidence, is_shrunk && story.kind == summary.failure.anomaly, &story);
     AddLostWrites(findings, &story);
   }
   return told;

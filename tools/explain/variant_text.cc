@@ -14,11 +14,7 @@ namespace {
 std::string WithPlural(uint64_t count, const char* noun) { return Concat(count, " ", noun, count == 1 ? "" : "s"); }
 
 std::string NameOf(const SavedFailure& saved) {
-  RunSummary summary;
-  summary.valid = Validity::kInvalid;
-  summary.anomaly = saved.anomaly;
-  summary.site = saved.site;
-  return EscapeForTerminal(NameOfFailure(summary));
+  return EscapeForTerminal(NameOf(saved.identity));
 }
 
 // A sweep with the scenario's kinds of faults. The shrinker has cut the time limit, which leaves no room for them.
@@ -77,7 +73,7 @@ std::string DescribeMissedPauses(const MissedPauses& missed) {
 
 std::string DescribeOtherFailure(const SavedFailure& saved, const RunSummary& run) {
   if (run.valid != Validity::kInvalid || GateOf(saved).IsIn(run)) return "";
-  return Concat("This is a different failure: ", EscapeForTerminal(NameOfFailure(run)), ". The saved one is ",
+  return Concat("This is a different failure: ", EscapeForTerminal(NameOf(run.failure)), ". The saved one is ",
                 NameOf(saved), ".\n");
 }
 
@@ -100,7 +96,7 @@ std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved) {
   if (saved.variants > 0) text += Concat("; before the change, ", saved.failing.size(), " of ", saved.variants, " did");
   if (!search.different.has_value()) return text + ".";
   return Concat(text, ". Variant ", search.different->number,
-                " fails differently: ", EscapeForTerminal(NameOfFailure(search.different->summary)), ".");
+                " fails differently: ", EscapeForTerminal(NameOf(search.different->summary.failure)), ".");
 }
 
 std::string EvidenceOf(const VariantSearch& search, const Recorded& recorded, const RunConfig& config) {

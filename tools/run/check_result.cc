@@ -1,6 +1,7 @@
 // The verdict of a run, from its history and from how its nodes behaved (run.h).
 #include <algorithm>
 #include <functional>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -9,6 +10,7 @@
 #include "checkers/compose.h"
 #include "checkers/exceptions.h"
 #include "checkers/net.h"
+#include "checkers/recovery_operations.h"
 #include "checkers/stats.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
@@ -52,10 +54,9 @@ bool IsBlockedByFaults(const SimulationResult& simulation, const std::string& f)
 // Under faults, a kind of operation may never succeed in a correct system. That raises no doubt if the system answered
 // such an operation, at the latest in the recovery check. A user's operation may also be rare, or may usually fail, so
 // it takes many attempts to raise a doubt. A sweep reports the operations that no seed got to succeed.
-Verdict StatsOf(const RunConfig& config, const SimulationResult& simulation, const CheckOptions& options,
-                bool has_failed) {
+Verdict StatsOf(const RunConfig& config, const SimulationResult& simulation, const History& history,
+                const CheckOptions& options, bool has_failed) {
   constexpr int64_t kManyAttempts = 50;
-  const History& history = simulation.history;
   Verdict stats = CheckStats(history, options);
   if (stats.valid != Validity::kUnknown || *stats.details.Find("ok-count") == Json(0)) return stats;
   const bool has_program = HasNode(config, &NodeTraits::defines_operations);
@@ -86,7 +87,10 @@ Verdict JudgeWithProgram(const RunConfig& config, const History& history) {
 // The verdict of all checkers, in Maelstrom's map. The anomalies of the workload's checker come first.
 Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation, Verdict workload) {
   const CheckOptions options = CheckOptionsOf(config);
-  const History& history = simulation.history;
+  // Counts describe the load that the user asked for, and the recovery check is not part of that.
+  std::optional<History> load;
+  if (StartOfRecovery(simulation.history) < simulation.history.size()) load = BeforeRecovery(simulation.history);
+  const History& history = load.has_value() ? *load : simulation.history;
   const NetTraffic traffic{CountsOf(simulation.net.all), CountsOf(simulation.net.clients),
                            CountsOf(simulation.net.servers)};
   const AvailabilityGoal goal = *ParseAvailability(config.availability);
@@ -94,10 +98,10 @@ Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation, Ve
   std::optional<Anomaly> doubt = workload.doubt;
   std::vector<Anomaly> anomalies = workload.anomalies;
   workload.anomalies.clear();
-  Verdict stats = StatsOf(config, simulation, options, workload.valid == Validity::kInvalid);
+  Verdict stats = StatsOf(config, simulation, history, options, workload.valid == Validity::kInvalid);
   Verdict all = Compose({{"stats", std::move(stats)},
                          {"availability", CheckAvailability(history, goal, options.parity)},
-                         {"exceptions", CheckExceptions(history)},
+                         {"exceptions", CheckExceptions(simulation.history)},
                          {"net", CheckNet(history, traffic)},
                          {"workload", std::move(workload)}});
   anomalies.insert(anomalies.end(), all.anomalies.begin(), all.anomalies.end());
@@ -157,7 +161,9 @@ Json AssertionsOf(const SimulationResult& simulation) {
 
 bool IsExcusedByFaults(const SimulationResult& simulation, const std::string& f) {
   // Reads of a system that never changed test nothing.
-  const auto is_change = [](const Op& op) { return op.type == OpType::kOk && !op.final && op.f.text() != "read"; };
+  const auto is_change = [](const Op& op) {
+    return op.type == OpType::kOk && !op.final && !op.recovery && op.f.text() != "read";
+  };
   return IsBlockedByFaults(simulation, f) && std::ranges::any_of(simulation.history.ops(), is_change);
 }
 
@@ -182,7 +188,7 @@ Verdict JudgeHistory(const RunConfig& config, const History& history) {
   if (HasNode(config, &NodeTraits::defines_operations)) return JudgeWithProgram(config, history);
   const WorkloadRow* row = FindWorkload(config.workload);
   CHECK_THAT(row != nullptr, config.workload);
-  return row->check(history, CheckOptionsOf(config));
+  return *CheckEarlyPhasesFirst(history, [&](const History& part) { return row->check(part, CheckOptionsOf(config)); });
 }
 
 bool IsInvalidPrefix(const RunConfig& config, const History& history) {

@@ -8,7 +8,7 @@
 
 namespace gyre {
 
-FailedTests FailedTestsOf(const TestResults& results, const Program& program) {
+FailedTests FailedTestsOf(const TestResults& results, const Program& program, const std::string& directory) {
   FailedTests failed = {.is_complete = results.is_complete(), .parents = results.parents, .runner = results.runner};
   std::set<std::string> seen;
   for (const TestFailure& failure : results.failures) {
@@ -21,18 +21,19 @@ FailedTests FailedTestsOf(const TestResults& results, const Program& program) {
     const std::string binary = ReadFile(program.bin).value_or("");
     return binary.starts_with("\177ELF") && binary.find(text) != std::string::npos;
   };
-  failed.missing_proof = MissingProofOf(results, {words, program.env, binary_contains});
+  const std::string package = results.npm_script.empty() ? "" : ReadFile(directory + "/package.json").value_or("");
+  failed.missing_proof = MissingProofOf(results, {words, program.env, binary_contains, package});
   return failed;
 }
 
 Json ToJson(const FailedTests& failed) {
   return Json::Array{Json::Array(failed.names.begin(), failed.names.end()), failed.is_complete,
-                     Json::Array(failed.parents.begin(), failed.parents.end()), failed.runner, failed.missing_proof};
+                     Json::Array(failed.parents.begin(), failed.parents.end()), failed.runner, failed.missing_proof, failed.hides_skips};
 }
 
 FailedTests FailedTestsFromJson(const Json& json) {
   const Json::Array& parts = json.AsArray();
-  return {TextsOf(parts[0]), parts[1].AsBool(), TextsOf(parts[2]), parts[3].AsString(), parts[4].AsString()};
+  return {TextsOf(parts[0]), parts[1].AsBool(), TextsOf(parts[2]), parts[3].AsString(), parts[4].AsString(), parts[5].AsBool()};
 }
 
 }  // namespace gyre

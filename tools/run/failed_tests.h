@@ -17,10 +17,11 @@ struct FailedTests {
   std::vector<std::string> parents = {};  // as in TestResults
   std::string runner = {};
   std::string missing_proof = {};  // empty if the whole suite is proven to have run (MissingProofOf)
+  bool hides_skips = false;  // as in TestList
 };
 
 // `program` is the command that printed the results.
-FailedTests FailedTestsOf(const TestResults& results, const Program& program);
+FailedTests FailedTestsOf(const TestResults& results, const Program& program, const std::string& directory);
 
 // For a search's worker processes. No stored file has this form.
 Json ToJson(const FailedTests& failed);

@@ -124,6 +124,7 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.relocation = config.relocation;
   host.sources = config.sources;
   host.omits_breakpoints = surroundings.omits_breakpoints;
+  host.lists_tests = surroundings.lists_tests;
   host.line_report = surroundings.line_report;
   host.thread_priorities = config.thread_schedule == "pct";
   if (config.thread_schedule == kLateSchedule) host.late = config.late;
@@ -317,6 +318,7 @@ RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const R
   RunResult result;
   if (tests.ran_no_test) ReportNoTests(config, &simulation);
   result.simulation = std::move(simulation);
+  result.tests = tests.list;
   for (RunFinding& finding : result.simulation.findings) {
     if (IsContainer(config.nodes, finding.node) && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
   }
@@ -417,7 +419,8 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   if (!verdict.ok()) return verdict.status();
   CheckResult(config, *std::move(verdict), &result);
   if (absl::Status machine = CheckMachine(result); !machine.ok()) return machine;
-  if (result.valid == Validity::kInvalid) result.failed_tests = FailedTestsOf(tests.results, config.program);
+  result.failed_tests = FailedTestsOf(tests.results, config.program, TestDirectoryOf(config));
+  if (result.valid != Validity::kInvalid) result.failed_tests = {.hides_skips = tests.list.hides_skips};
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   script.Report(program, &result);

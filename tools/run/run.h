@@ -30,6 +30,7 @@ struct RunSurroundings {
   // Differ on purpose, for --doublecheck (docs/internals/simulation.md): reversed wait order, shifted descriptors, ...
   bool differ = false;
   bool omits_breakpoints = false;  // a control for gyre's own breakpoints. REQUIRES: the run has no pauses.
+  bool lists_tests = false;        // as in HostConfig. It changes the run, so the run must not be stored.
   bool needs_manifest = true;      // it hashes every file that the nodes read
   bool records_script = false;     // REQUIRES: no `workload_program`
   bool keep_files = false;

@@ -13,6 +13,7 @@
 #include "checkers/verdict.h"
 #include "sim/host/tracee/logged_call.h"
 #include "sim/loop/simulation.h"
+#include "sim/test_output/test_list.h"
 #include "tools/run/config.h"
 #include "tools/run/failed_tests.h"
 
@@ -61,6 +62,7 @@ struct RunResult {
   std::optional<Script> script;
   Duration main_phase;  // its length, if there is a script
   FailedTests failed_tests;
+  TestList tests;
   // These are set if the test had a Docker engine.
   std::optional<DockerUse> docker;
   NodeList created_nodes;

@@ -2,77 +2,13 @@
 
 #include <algorithm>
 #include <type_traits>
+#include <utility>
 
-#include "checkers/witness.h"
-#include "sim/base/concat.h"
-#include "sim/test_output/error_line.h"
-#include "sim/test_output/test_failure.h"
-#include "tools/base/console.h"
+#include "checkers/recovery_operations.h"
 #include "tools/run/run_coverage.h"
 
 namespace gyre {
 namespace {
-
-constexpr size_t kSiteColumns = 200;
-
-const std::string& TextIn(const Json& facts, std::string_view name) {
-  static const std::string* const none = new std::string;
-  const Json* fact = facts.Find(name);
-  return fact != nullptr && fact->is_string() ? fact->AsString() : *none;
-}
-
-// How a program ended, and a line that it wrote: "exit 3: cannot open nodes.conf". Numbers are #, since they are pids,
-// lines of a trace, addresses, and differ between two deaths at one place.
-std::string SiteOf(const std::string& how, std::string_view line) {
-  if (line.empty()) return how;
-  std::string last;
-  for (const char c : line) {
-    if (c < '0' || c > '9') {
-      last.push_back(c);
-    } else if (last.empty() || last.back() != '#') {
-      last.push_back('#');
-    }
-  }
-  return Shortened(Concat(how, ": ", last), kSiteColumns);
-}
-
-// Which of several mistakes of one kind it is: the message of an assertion, or the site of a death.
-std::string SiteOf(const RunFinding& finding, std::string_view (*line_of)(std::string_view log)) {
-  if (finding.kind == "assertion") return Shortened(TextIn(finding.facts, "message"), kSiteColumns);
-  if (finding.kind != "exit" && finding.kind != "signal") return "";
-  if (const std::string identity = FailureField(finding.facts, "identity"); !identity.empty()) {
-    return Concat(finding.node, ": ", identity);
-  }
-  return SiteOf(TextIn(finding.facts, "how"), line_of(TextIn(finding.facts, "stderr")));
-}
-
-// The command's name with its failed test and assertion, or with its exit status if its output names neither.
-std::string SiteOfCommand(const Json& witness) {
-  const std::string& command = TextIn(witness, "command");
-  const std::string identity = FailureField(witness, "identity");
-  // Without the container's name: replicas hold the same commands.
-  return Concat(command.substr(command.find('/') + 1), ": ",
-                identity.empty() ? Concat("exit ", witness.Find("status")->AsInt()) : identity);
-}
-
-void NameFirst(const RunResult& result, RunSummary* summary) {
-  const FirstProblem first = FirstProblemOf(result);
-  if (first.anomaly != nullptr) {
-    summary->anomaly = first.anomaly->kind;
-    if (summary->anomaly == "command-failed") summary->site = SiteOfCommand(first.anomaly->witness);
-    if (summary->anomaly == "invariant-violated") summary->site = TextIn(first.anomaly->witness, "where");
-  } else if (first.ended_early) {
-    summary->anomaly = summary->reason;
-  } else if (first.finding != nullptr) {
-    summary->anomaly = first.finding->kind;
-    const std::string& assertion = TextIn(first.finding->facts, "assertion");
-    summary->site = assertion.empty() ? SiteOf(*first.finding, ErrorLineOf)
-                                      : SiteOf(TextIn(first.finding->facts, "how"), assertion);
-    summary->site_by_last_line = SiteOf(*first.finding, LastLineOf);
-  } else if (result.valid != Validity::kValid) {
-    summary->anomaly = std::string(ToString(result.valid));
-  }
-}
 
 bool ShownAtEnd(const RunConfig& config, const RunResult& result) {
   if (result.anomalies.empty()) return false;
@@ -83,12 +19,6 @@ bool ShownAtEnd(const RunConfig& config, const RunResult& result) {
     return at < history.size() && history[at].type == OpType::kInvoke &&
            history[at].time >= result.simulation.main_start + config.time_limit;
   });
-}
-
-void AddIntegers(const Json& json, std::vector<int64_t>* integers) {
-  if (json.is_int()) integers->push_back(json.AsInt());
-  if (!json.is_array()) return;
-  for (const Json& each : json.AsArray()) AddIntegers(each, integers);
 }
 
 // The member `name` if it is of the kind that T needs.
@@ -129,27 +59,6 @@ bool IsCount(const Json& json) {
   return json.kind() == Json::Kind::kUint || (json.is_int() && json.AsInt() >= 0);
 }
 
-std::vector<int64_t> NamedOperations(const Json& witness) {
-  std::vector<int64_t> positions;
-  for (const std::string_view name : kOperationMembers) {
-    if (const Json* named = witness.is_object() ? witness.Find(name) : nullptr) AddIntegers(*named, &positions);
-  }
-  std::sort(positions.begin(), positions.end());
-  return positions;
-}
-
-FirstProblem FirstProblemOf(const RunResult& result) {
-  const bool storm = result.simulation.reason == EndReason::kMessageStorm;  // which explains whatever clients saw
-  if (!result.anomalies.empty() && !storm) return {.anomaly = result.anomalies.data()};
-  if (result.simulation.reason != EndReason::kCompleted) return {.ended_early = true};
-  for (const auto matters : {&RunFinding::invalidates, &RunFinding::casts_doubt}) {
-    for (const RunFinding& finding : result.simulation.findings) {
-      if (finding.*matters) return {.finding = &finding};
-    }
-  }
-  return {};
-}
-
 RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   RunSummary summary;
   summary.seed = config.seed;
@@ -164,8 +73,11 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   }
   summary.virtual_time = Duration(result.simulation.end.ns());
   summary.wall_seconds = result.wall_seconds;
+  const std::vector<int64_t> named = NamedOperations(result.anomalies.empty() ? Json() : result.anomalies[0].witness);
+  summary.in_recovery =
+      !named.empty() && std::cmp_greater_equal(named.back(), StartOfRecovery(result.simulation.history));
   for (const Op& op : result.simulation.history.ops()) {
-    if (op.type == OpType::kInvoke && op.process != kNemesis) ++summary.operations;
+    if (op.type == OpType::kInvoke && op.process != kNemesis && (!op.recovery || summary.in_recovery)) ++summary.operations;
   }
   summary.messages = result.simulation.net.all.messages;
   summary.packets = result.simulation.packets;
@@ -174,9 +86,9 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.failed_tests = result.failed_tests;
   summary.docker = result.docker;
   summary.unpaused = result.unpaused;
-  NameFirst(result, &summary);
   const ValueMasker masker = MaskerOf(config.secrets);
-  for (std::string* text : {&summary.text, &summary.site, &summary.site_by_last_line}) masker.Mask(text);
+  summary.failure = FailureOf(result, masker);
+  masker.Mask(&summary.text);
   summary.at_end = ShownAtEnd(config, result);
   return summary;
 }
@@ -196,10 +108,9 @@ Json ToJson(const RunSummary& summary) {
                               {"store", TextOrNull(summary.store)},
                               {"reason", summary.reason},
                               {"leak", TextOrNull(summary.leak)},
-                              {"doublecheck", TextOrNull(summary.doublecheck)},
-                              {"site", TextOrNull(summary.site)},
-                              {"anomaly", TextOrNull(summary.anomaly)},
-                              {"text", TextOrNull(summary.text)}});
+                              {"doublecheck", TextOrNull(summary.doublecheck)}});
+  AddToJson(summary.failure, &json);
+  json.Set("text", TextOrNull(summary.text));
   if (!summary.unpaused.empty()) json.Set("unpaused", Json::Array(summary.unpaused.begin(), summary.unpaused.end()));
   if (const std::optional<DockerUse>& use = summary.docker; use.has_value()) {
     const Json::Array notes(use->notes.begin(), use->notes.end());
@@ -217,6 +128,7 @@ Json ToJsonWithCoverage(const RunSummary& summary) {
 absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
   RunSummary summary;
   double virtual_seconds = 0;
+  std::optional<Failure> failure = FailureFromJson(json);
   if (!ReadValidity(json, &summary.valid) || !Read(json, "seed", &summary.seed) ||
       !Read(json, "grade", &summary.grade) || !Read(json, "digest", &summary.digest) ||
       !Read(json, "call_digest", &summary.call_digest) || !Read(json, "virtual_s", &virtual_seconds) ||
@@ -225,10 +137,10 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
       (json.Find("packets") != nullptr && !Read(json, "packets", &summary.packets)) ||
       !Read(json, "store", &summary.store) || !Read(json, "reason", &summary.reason) ||
       !Read(json, "leak", &summary.leak) ||
-      !Read(json, "doublecheck", &summary.doublecheck) || !Read(json, "anomaly", &summary.anomaly) ||
-      !Read(json, "text", &summary.text) || (json.Find("site") != nullptr && !Read(json, "site", &summary.site))) {
+      !Read(json, "doublecheck", &summary.doublecheck) || !failure.has_value() || !Read(json, "text", &summary.text)) {
     return absl::InvalidArgumentError("not the result of a run from this version of gyre");
   }
+  summary.failure = *std::move(failure);
   summary.is_varied = json.Find("varied") != nullptr && *json.Find("varied") == Json(true);
   if (const Json* docker = json.Find("docker"); docker != nullptr) {
     DockerUse& use = summary.docker.emplace();
@@ -251,12 +163,12 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
   return summary;
 }
 
-std::string NameOfFailure(const RunSummary& summary) {
-  return summary.site.empty() ? summary.anomaly : Concat(summary.anomaly, " (", summary.site, ")");
-}
-
-bool IsSameFailure(const RunSummary& failure, const RunSummary& run) {
-  return run.valid == Validity::kInvalid && NameOfFailure(run) == NameOfFailure(failure);
+FailureMatch MatchOf(const Failure& saved, const RunSummary& run, bool is_edited) {
+  if (run.valid != Validity::kInvalid) return FailureMatch::kOther;
+  const FailureMatch match = Compare(saved, run.failure, is_edited);
+  const std::string& test = saved.listed_test.empty() ? saved.test : saved.listed_test;
+  const bool has_test = !test.empty() && TestList{run.failed_tests.names}.HasRun(test);
+  return match == FailureMatch::kOther && has_test ? FailureMatch::kSameTest : match;
 }
 
 ExitStatus StatusOf(const RunSummary& summary) {

@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "tools/base/exit_status.h"
+#include "tools/run/first_problem.h"
 #include "tools/run/run_result.h"
 
 namespace gyre {
@@ -29,34 +30,20 @@ struct RunSummary {
   uint64_t packets = 0;     // between sockets
   std::string store;        // the run's directory; empty: not stored
   std::string doublecheck;  // "equal", "different", "impossible" (no digest); empty: not done
-  // With `anomaly`, the identity of the failure: the failed test and its assertion, the false assertion of an SDK, or
-  // the place where the first node crashed. Values that vary between runs are masked.
-  std::string site;
-  std::string site_by_last_line;  // as earlier releases recorded it; not in JSON
-  std::string anomaly;      // the first thing that is wrong: its kind; empty: nothing is
-  std::string text;         // and in words, one line
+  Failure failure;          // the first problem
+  std::string text;         // the same in one line
   // Whether an operation shows it that was invoked after the main phase, when the system had time to recover. Not in
   // JSON.
   bool at_end = false;
+  bool in_recovery = false;  // only the recovery check shows it, and `operations` includes that check; not in JSON
   Coverage coverage;
   FailedTests failed_tests = {};  // not in JSON
   std::optional<DockerUse> docker = {};
   std::set<std::string> unpaused = {};  // as in RunResult
 };
 
-// Where in the history the operations are that an anomaly's witness names, ascending.
-std::vector<int64_t> NamedOperations(const Json& witness);
-
 // Whether it is an integer that AsUint takes.
 bool IsCount(const Json& json);
-
-// The problem to report first. At most one field is set, and it points into the result.
-struct FirstProblem {
-  const Anomaly* anomaly = nullptr;
-  bool ended_early = false;
-  const RunFinding* finding = nullptr;
-};
-FirstProblem FirstProblemOf(const RunResult& result);
 
 RunSummary Summarize(const RunConfig& config, const RunResult& result);
 Json ToJson(const RunSummary& summary);
@@ -65,10 +52,8 @@ Json ToJsonWithCoverage(const RunSummary& summary);
 // Of either: a summary without coverage has none.
 absl::StatusOr<RunSummary> SummaryFromJson(const Json& json);
 
-// The identity of the failure as text: "lost", "exit (exit 2: no quorum)".
-std::string NameOfFailure(const RunSummary& summary);
-// Whether `run` is invalid, with the identity that `failure` has.
-bool IsSameFailure(const RunSummary& failure, const RunSummary& run);
+// kOther unless the run is invalid. A run in which several tests fail has the saved test among them.
+FailureMatch MatchOf(const Failure& saved, const RunSummary& run, bool is_edited = false);
 
 // 0, 1 or 2; 130 when it was interrupted.
 ExitStatus StatusOf(const RunSummary& summary);

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "checkers/recovery_operations.h"
 #include "sim/base/check.h"
 #include "sim/base/colors.h"
 #include "sim/base/concat.h"
@@ -90,7 +91,9 @@ absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
     unknown.details = Json::ObjectOf({{"valid?", ToJson(unknown.valid)}});
     return unknown;
   }
-  absl::StatusOr<Verdict> verdict = CheckWithProgram(*program_, simulation->history, CheckOptionsOf(config_));
+  absl::StatusOr<Verdict> verdict = CheckEarlyPhasesFirst(simulation->history, [&](const History& part) {
+    return CheckWithProgram(*program_, part, CheckOptionsOf(config_));
+  });
   if (!verdict.ok()) return EscapedMistake(verdict.status());
   if (!program_->description().has_model_lines) return verdict;
   const absl::StatusOr<Json> lines = program_->Ask(Json::ObjectOf({{"type", "model_lines"}}), "lines");

@@ -113,7 +113,7 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
   history_ = trial_.history;
   location_ = trial_.first;
   headline_ = trial_.first.headline;
-  const bool is_stack = HasContainers(config_.nodes) || trial_.summary.anomaly == "command-failed";
+  const bool is_stack = HasContainers(config_.nodes) || trial_.summary.failure.anomaly == "command-failed";
   trials_->BeginPhase(is_stack ? 1 : 0.2);
   FindNeededFaults(is_stack);
   if (cause_.flip.has_value()) return absl::OkStatus();
@@ -155,7 +155,7 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
 
 // Tests the last faults first, in case time runs out. With `is_enough`, a needed fault becomes the flip.
 void Bisector::FindNeededFaults(bool is_enough) {
-  cause_.anomaly = trial_.summary.anomaly;
+  cause_.anomaly = trial_.summary.failure.anomaly;
   cause_.subject = trial_.first.subject;
   Changes changes = BeginningsLeftOut(config_, trial_);
   const Instant end = std::min(trial_.first.shown, Instant() + trial_.summary.virtual_time);

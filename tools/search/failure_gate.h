@@ -22,13 +22,12 @@ struct FailureGate {
   bool IsIn(const RunSummary& run) const;
   bool IsAbsentFrom(const RunSummary& run, Bar bar = Bar::kPasses) const;
   // The same failure, which any operation may show.
-  FailureGate AtAnyTime() const { return {anomaly, site, test, false, is_edited}; }
+  FailureGate AtAnyTime() const { return {failure, test, false, is_edited}; }
 
-  std::string anomaly;
-  std::string site;
-  std::string test;
+  Failure failure = {};
+  std::string test = {};
   bool needs_final = false;  // a final operation must show it, since a correct system may lag behind before that
-  bool is_edited = false;    // the program has changed, so line numbers in the site do not count
+  bool is_edited = false;    // as for Compare
 };
 
 // Checks the first run of a search. The error is "aborted" if a run that was `recorded` as a failure no longer fails

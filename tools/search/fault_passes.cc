@@ -153,7 +153,7 @@ void RemoveNodes(Shrinker& shrinker) {
     }
     // A cluster that is too small may retry its setup until the timeout.
     const Duration start = (shrinker.trial().main_start - Instant()) * 2 + Seconds(1);
-    const bool needs_timeout = !has_program || shrinker.failure().anomaly == "restart" || start == Seconds(1);
+    const bool needs_timeout = !has_program || shrinker.failure().failure.anomaly == "restart" || start == Seconds(1);
     for (RunConfig& each : candidates)
       each.init_timeout = std::min(best.init_timeout, needs_timeout ? best.init_timeout : start);
     has_changed = shrinker.Try(candidates.size(), [&](size_t i) { return WithMovedClients(shrinker, candidates[i]); })

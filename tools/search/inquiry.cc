@@ -116,7 +116,7 @@ class Flukes {
 
 Cause Inquiry::Find(const std::vector<Census>& swept, const std::string& options) {
   Cause cause;
-  cause.anomaly = trial_.summary.anomaly;
+  cause.anomaly = trial_.summary.failure.anomaly;
   cause.subject = trial_.first.subject;
   const std::optional<Trace> trace = TraceOf(config_);
   if (!trace.has_value()) return cause;
@@ -229,7 +229,7 @@ RunConfig Inquiry::ConfigOf(const Peer& peer, uint64_t number) const {
 size_t Inquiry::Adopt(const RunFacts& facts, const std::vector<Census>& swept, const std::string& options) {
   size_t alike = 0;
   for (const Census& census : swept) {
-    const bool fails = census.anomaly == trial_.summary.anomaly && census.site == trial_.summary.site;
+    const bool fails = MatchOf(census.failure, trial_.summary) == FailureMatch::kSame;
     if (census.seed == config_.seed || fails == census.passes) continue;
     // A shortened run has had less time for faults.
     const bool is_alike = census.options == options && 2 * config_.time_limit.ns() >= whole_.ns();

@@ -72,8 +72,9 @@ absl::Status Shrinker::Begin(const RunSummary* recorded, const std::string& test
   if (HasNode(best_, &NodeTraits::is_standalone)) return absl::OkStatus();
   // A candidate that sends ever more messages is useless.
   best_.max_messages = std::min(best_.max_messages, 2 * (trial_.summary.messages + trial_.summary.packets) + 1000);
-  // The recovery check adds nothing to the history, so it cannot change a witness.
-  if (!trial_.witness.operations.empty() || shows_in_main_phase()) best_.recover_within = Duration();
+  // The operations of the recovery check cannot be removed, so they must not become the witness.
+  const bool shows_earlier = trial_.witness.operations.empty() ? shows_in_main_phase() : !trial_.summary.in_recovery;
+  if (shows_earlier) best_.recover_within = Duration();
   return absl::OkStatus();
 }
 

@@ -161,7 +161,7 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   const bool has_details = request.wants_details && (request.only_for == nullptr || request.only_for->IsIn(summary));
   return Json::ObjectOf({{"result", ToJson(summary)},
                          {"at_end", summary.at_end},
-                         {"site_by_last_line", summary.site_by_last_line},
+                         {"in_recovery", summary.in_recovery},
                          {"failed_tests", ToJson(summary.failed_tests)},
                          {"is_restored", result->is_restored},
                          {"objects", std::move(objects)},
@@ -181,7 +181,7 @@ absl::StatusOr<Trial> ParseTrial(const std::string& reply, const RunConfig& conf
   Trial trial;
   trial.summary = *std::move(summary);
   trial.summary.at_end = json->Find("at_end")->AsBool();
-  trial.summary.site_by_last_line = json->Find("site_by_last_line")->AsString();
+  trial.summary.in_recovery = json->Find("in_recovery")->AsBool();
   trial.summary.failed_tests = FailedTestsFromJson(*json->Find("failed_tests"));
   trial.is_restored = json->Find("is_restored")->AsBool();
   trial.objects = json->Find("objects")->AsArray();

@@ -56,7 +56,7 @@ std::string NameOf(const std::string& command) {
 
 bool IsExpected(const ZooRow& row, const RunSummary& run) {
   return run.valid == Validity::kInvalid &&
-         std::find(row.anomalies.begin(), row.anomalies.end(), run.anomaly) != row.anomalies.end();
+         std::find(row.anomalies.begin(), row.anomalies.end(), run.failure.anomaly) != row.anomalies.end();
 }
 
 absl::StatusOr<std::vector<ZooRow>> ParseZoo(std::string_view text, std::string_view file,

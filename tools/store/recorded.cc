@@ -6,7 +6,7 @@ namespace gyre {
 namespace {
 
 std::optional<SavedFailure> FailureOf(const RunSummary& run) {
-  return run.valid == Validity::kInvalid ? std::optional(SavedFailure{run.anomaly, run.site}) : std::nullopt;
+  return run.valid == Validity::kInvalid ? std::optional(SavedFailure{run.failure}) : std::nullopt;
 }
 
 }  // namespace

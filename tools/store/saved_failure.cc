@@ -21,15 +21,20 @@ static void ListFields(AimedMessage& of, auto visit) {
 }
 
 static void ListFields(SavedFailure& of, auto visit) {
-  visit("anomaly", of.anomaly), visit("site", of.site), visit("variants", of.variants), visit("failing", of.failing);
+  visit("variants", of.variants), visit("failing", of.failing);
   visit("cues", of.cues), visit("messages", of.messages);
 }
 
-Json ToJson(const SavedFailure& failure) { return EncodeFields(failure); }
+Json ToJson(const SavedFailure& failure) {
+  Json json = EncodeFields(failure);
+  AddToJson(failure.identity, &json);
+  json.Set("site", SiteOf(failure.identity));  // never null in a seed file
+  return json;
+}
 
 std::optional<SavedFailure> SavedFailureFromJson(const Json& json) {
-  SavedFailure failure;
-  if (std::string wrong; !DecodeFields(json, &failure, &wrong) || failure.anomaly.empty()) return std::nullopt;
+  SavedFailure failure = {FailureFromJson(json).value_or(Failure())};
+  if (std::string wrong; !DecodeFields(json, &failure, &wrong) || failure.identity.anomaly.empty()) return std::nullopt;
   const std::vector<uint64_t>& failing = failure.failing;
   const bool has_numbers = std::ranges::adjacent_find(failing, std::greater_equal()) == failing.end() &&
                            (failing.empty() || (failing.front() > 0 && failing.back() <= failure.variants));

@@ -9,6 +9,7 @@
 
 #include "sim/base/json.h"
 #include "sim/base/time.h"
+#include "tools/run/failure.h"
 
 namespace gyre {
 
@@ -34,8 +35,7 @@ struct AimedMessage {
 };
 
 struct SavedFailure {
-  std::string anomaly;  // as in RunSummary
-  std::string site;
+  Failure identity;
   uint64_t variants = 0;               // that were run on the failing program, numbered from 1
   std::vector<uint64_t> failing = {};  // those that had the failure
   std::vector<Cue> cues = {};          // by time

@@ -80,7 +80,7 @@ bool ReadExpectation(const Json* json, SeedExpectation* expect) {
 
 }  // namespace
 
-SeedExpectation ExpectationOf(const RunSummary& summary) { return {summary.valid, summary.anomaly}; }
+SeedExpectation ExpectationOf(const RunSummary& summary) { return {summary.valid, summary.failure.anomaly}; }
 
 std::string ToString(const SeedExpectation& expectation) {
   const std::string_view valid = ToString(expectation.valid);

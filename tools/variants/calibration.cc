@@ -74,7 +74,7 @@ absl::StatusOr<RunResult> RunVariant(const Variant& variant, RunSurroundings sur
 }  // namespace
 
 FailureGate GateOf(const SavedFailure& failure) {
-  return {.anomaly = failure.anomaly, .site = failure.site, .test = "", .is_edited = true};
+  return {.failure = failure.identity, .is_edited = true};
 }
 
 std::vector<VariantRun> RunVariants(VariantMaker& maker, const std::vector<uint64_t>& numbers, const FailureGate* last,

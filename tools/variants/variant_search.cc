@@ -50,7 +50,7 @@ std::vector<uint64_t> OrderOf(const SavedFailure& failure, size_t count) {
 // A Follower's run and its plain configuration have the same events. If they should ever differ, gyre has no run to
 // show, and the search goes on.
 bool IsRepeatable(const VariantRun& run, Trials* trials) {
-  const auto fails = [&](const Trial& trial) { return IsSameFailure(run.summary, trial.summary); };
+  const auto fails = [&](const Trial& trial) { return MatchOf(run.summary.failure, trial.summary) == FailureMatch::kSame; };
   return !run.was_followed || trials->First(1, [&](size_t) { return run.config; }, fails).has_value();
 }
 
@@ -187,7 +187,7 @@ VariantSearch SearchVariants(const Recorded& recorded, RunConfig config, const V
 }
 
 bool IsDecisive(const VariantRun& different) {
-  const std::string& anomaly = different.summary.anomaly;
+  const std::string& anomaly = different.summary.failure.anomaly;
   return !HasUsersTest(different.config) && anomaly != "availability" && anomaly != kNoRecovery &&
          anomaly != ToString(EndReason::kSetupFailed);
 }

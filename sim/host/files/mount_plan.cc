@@ -205,10 +205,12 @@ bool IsIndex(std::string_view path) { return !CopyOfIndex(path).empty(); }
 const MountPlan& PlanMounts(const Program& program, bool network, const std::optional<UserCommand>& command,
                             const Relocation& relocation) {
   const auto [bin, args, env, interpreter] = relocation.ToReal(program);
-  using Key = std::tuple<std::string, std::vector<std::string>, std::vector<std::string>, bool, std::string, uint64_t>;
+  using Strings = std::vector<std::string>;
+  using Key = std::tuple<std::string, Strings, Strings, bool, std::string, Strings, uint64_t>;
   static std::map<Key, MountPlan> plans;
   const std::string directory = command.has_value() ? relocation.ToReal(command->directory) : "";
-  const auto [plan, is_new] = plans.try_emplace(Key(bin, args, interpreter, network, directory, RootInode()));
+  const std::vector<std::string> hidden = command.value_or(UserCommand()).hidden;
+  const auto [plan, is_new] = plans.try_emplace(Key(bin, args, interpreter, network, directory, hidden, RootInode()));
   if (!is_new) return plan->second;
   MountPlanner planner;
   if (network) planner.ShowPath("/etc/resolv.conf", false);  // often a link into /run
@@ -234,7 +236,11 @@ const MountPlan& PlanMounts(const Program& program, bool network, const std::opt
     planner.MakeWritable(bin);
   }
   planner.ShowPackages();
-  return plan->second = planner.Finish();
+  plan->second = planner.Finish();
+  for (MountThrough& each : plan->second.through) {
+    if (each.path == directory) each.foreign_files = FindForeignFiles(directory);
+  }
+  return plan->second;
 }
 
 }  // namespace gyre

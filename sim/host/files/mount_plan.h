@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "absl/types/span.h"
+#include "sim/host/files/foreign_files.h"
 #include "sim/host/files/runtime_directories.h"
 #include "sim/host/tracee/relocation.h"
 #include "sim/nodes/node_spec.h"
@@ -50,6 +51,7 @@ struct MountThrough {
   How how = How::kCopyOnWrite;
   std::string symlink_target;
   bool in_private_directory = false;  // its mount point has to be made
+  std::vector<ForeignFile> foreign_files = {};
 };
 
 struct MountPlan {

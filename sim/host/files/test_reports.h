@@ -1,4 +1,4 @@
-// Collects the JUnit XML reports that a user's command has written. One thread: the tracer.
+// Asks the test runners of a user's command for reports, and collects them. One thread: the tracer.
 #pragma once
 
 #include <string>
@@ -7,6 +7,11 @@
 #include "sim/host/tracee/node_state.h"
 
 namespace gyre {
+
+// GoogleTest has no telling program name, so it is asked through an environment variable.
+void AddReportVariable(const NodeSpec& spec, Program* program);
+// REQUIRES: the thread has not run since its exec.
+void RequestTestReport(NodeState& node, Thread& thread);
 
 // The contents of the reports, in the order of their paths. REQUIRES: the node's files still exist.
 std::vector<std::string> ReadTestReports(const NodeState& node);

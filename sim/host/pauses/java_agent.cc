@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -17,8 +18,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/file.h"
-#include "sim/host/arch/breakpoint.h"
 #include "sim/host/arch/call_numbers.h"
+#include "sim/host/tracee/start_arguments.h"
 
 namespace gyre {
 namespace {
@@ -41,19 +42,6 @@ bool WriteAgentJar(const std::string& path) {
   return file.valid() && fchmod(file.get(), 0444) == 0 && write(file.get(), jar.data(), jar.size()) == std::ssize(jar);
 }
 
-// argc, argv, envp and the auxiliary vector, which all lie below the first argument's text.
-std::vector<uint64_t> StartVectors(pid_t pid, uint64_t stack) {
-  uint64_t text = 0;
-  if (!ReadValue(pid, stack + 8, &text) || text < stack) return {};
-  std::vector<uint64_t> words((text - stack) / 8);
-  if (!ReadMemory(pid, stack, words.data(), words.size() * 8)) return {};
-  size_t end = words[0] + 2;
-  while (end < words.size() && words[end] != 0) ++end;
-  for (++end; end < words.size() && words[end] != 0;) end += 2;
-  words.resize(end + 2);
-  return words;
-}
-
 }  // namespace
 
 bool AddJavaAgent(const NodeState& node, Thread& thread) {
@@ -61,20 +49,9 @@ bool AddJavaAgent(const NodeState& node, Thread& thread) {
   if (JavaAgentJar().empty() || !IsJavaWithAgents(pid)) return false;
   const std::string jar = absl::StrCat(node.stand_in, "-agent.jar");
   const std::string option = absl::StrCat("-javaagent:", jar);
-  std::vector<uint64_t> words = StartVectors(pid, thread.regs.stack());
-  if (words.empty() || !WriteAgentJar(absl::StrCat("/proc/", pid, "/root", jar))) return false;
+  if (!WriteAgentJar(absl::StrCat("/proc/", pid, "/root", jar))) return false;
   // The launcher may execute itself again, and a program may pass its own options to a child.
-  for (uint64_t i = 2; i <= words[0]; ++i) {
-    if (std::string given; ReadString(pid, words[i], kMaxAgentText, &given) && given == option) return true;
-  }
-  const uint64_t text = thread.regs.stack() + words.size() * 8 - option.size() - 1;
-  words.insert(words.begin() + 2, text);
-  ++words[0];
-  const uint64_t stack = (text - words.size() * 8) & ~uint64_t{15};
-  if (!WriteMemory(pid, stack, words.data(), words.size() * 8)) return false;
-  WriteMemory(pid, text, option.c_str(), option.size() + 1);
-  SetStack(stack, &thread.regs);
-  return thread.regs.WriteChanges(thread.tid);
+  return std::ranges::count(ReadStartArguments(thread), option) > 0 || InsertStartArgument(thread, 1, option);
 }
 
 std::optional<AgentRequest> ReadAgentRequest(const Thread& thread) {

@@ -49,6 +49,7 @@ void ShowEntry(const StubPlan& plan, size_t entry, int original) {
   }
   const char* options = plan.overlay_options[entry].c_str();
   if (MakeDirectory(plan, upper, 0755) && MakeDirectory(plan, plan.work_directories[entry].c_str(), 0755)) {
+    if (!plan.has_volume) CopyForeignFiles(through.foreign_files, original, upper);
     if (!plan.has_volume) CopyAttributes(original, upper);
     if (fchdir(original) == 0 && mount("overlay", path, "overlay", MS_NOATIME, options) == 0) return;
   }

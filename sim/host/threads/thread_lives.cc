@@ -23,6 +23,7 @@
 #include "sim/host/calls/signal.h"
 #include "sim/host/calls/timer.h"
 #include "sim/host/code/image.h"
+#include "sim/host/files/test_reports.h"
 #include "sim/host/pauses/line_stops.h"
 #include "sim/host/pauses/runner_start.h"
 #include "sim/host/tracee/cpu_time.h"
@@ -89,6 +90,7 @@ void Adopt(NodeState& node, pid_t main) {
     if (std::strcmp(path, "proc") == 0) node.proc_device = status.st_dev;
   }
   PrepareImage(node, thread);
+  RequestTestReport(node, thread);
   if (node.lines != nullptr) node.lines->OnExec(thread);
   if (node.runner != nullptr) node.runner->OnExec(thread);
   node.run_queue.push_back(&thread);
@@ -182,6 +184,7 @@ void OnExec(NodeState& node, Thread& thread) {
   process.pidfd = ScopedFd(static_cast<int>(syscall(SYS_pidfd_open, process.pid, 0)));
   ReleaseVforkParent(node, process);
   PrepareImage(node, thread);
+  RequestTestReport(node, thread);
   if (node.lines != nullptr) node.lines->OnExec(thread);
   if (node.runner != nullptr) node.runner->OnExec(thread);
 }

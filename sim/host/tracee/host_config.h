@@ -97,6 +97,7 @@ struct HostConfig {
   bool has_native_cpu = false;                // programs see this machine's CPU model
   Relocation relocation;
   std::vector<std::string> sources;           // selects the user's own files (source/own_code.h)
+  bool lists_tests = false;        // test runners name each test, even if that changes their output
   bool omits_breakpoints = false;  // on lines of native code; without pauses, that must make no difference
   LineReport* line_report = nullptr;          // borrowed; optional
   DiskUse disk_use;                           // of the run's faults

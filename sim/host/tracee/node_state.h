@@ -409,7 +409,7 @@ struct NodeReports {
   std::shared_ptr<LineStops> lines;  // nullptr: the run has neither pauses nor line coverage
   std::shared_ptr<RunnerStart> runner;  // nullptr: the run has no pauses
   PauseBudget pause_budget;
-  std::set<std::string> written_xml; // of a user's command: absolute paths of the .xml files that it opened to write
+  std::set<std::string> written_xml; // of a user's command: the .xml files that it opened to write, and its reports
   std::set<std::string> connects;    // of a user's command: the first addresses that it connected to
   std::set<std::string> unsupported; // the system calls and options that gyre has rejected, and Linux may accept
   std::vector<LoggedCall> call_log;  // of the call digest, if the run keeps them

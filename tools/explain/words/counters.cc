@@ -39,6 +39,8 @@ constexpr AnomalyRow kCounterAnomalies[] = {
        AddAcceptable(facts, words);
        AddGuess(facts, words);
      }},
+    {"impossible-sum",
+     "{who read} read [{value}]{when read}, but any sum of the additions so far is between {least} and {greatest}."},
     {"wrong-read",
      "{who read} read [{value}]{when read}, but the counter must have been between {least} (acknowledged before the "
      "read began) and {greatest} (requested before it completed)."},

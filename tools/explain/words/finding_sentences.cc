@@ -136,6 +136,7 @@ constexpr Sentence kSentences[] = {
     {"no-tests", Lead::kNone, "The test runner ran no test, so nothing was checked. Check the command's filter."},
     {"more-findings", Lead::kName,
      "has {count} findings of kind {kind}. The first {listed} are listed here, and the journal has all of them."},
+    {"restarted-by-policy", Lead::kName, "[{exited}]{at} after a fault. Its restart policy restarts it." LAST_LINES},
     {"service-ended", Lead::kName, "[{exited}]{at}: {error}" LAST_LINES},
     {"unread-line", Lead::kName, "has not read stdin since {read_ns}, and 1 line is unread<: {why}>"},
     {"unread-lines", Lead::kName, "has not read stdin since {read_ns}, and {lines} lines are unread<: {why}>"},
@@ -179,6 +180,9 @@ constexpr Sentence kSentences[] = {
     {"test-never-passes", Lead::kNone,
      "the test passed before the faults, but [still fails] {seconds} s after they ended: {error}\n"
      "Its last passing run began at {served_ns}. The last fault ended at {healed_ns}." RECOVERY_LIMIT},
+    {"crash-loop", Lead::kName,
+     "[still exits after each restart] {seconds} s after the faults ended.\n"
+     "The last fault ended at {healed_ns}." RECOVERY_LIMIT},
     {"never-healthy-again", Lead::kName,
      "[still fails its health check] {seconds} s after the faults ended.<\nThe check printed: {output}>\n"
      "The last fault ended at {healed_ns}." RECOVERY_LIMIT},

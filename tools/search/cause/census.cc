@@ -18,14 +18,14 @@ bool ReadCensus(const Json& json, Census* census) {
   const Json* seed = json.Find("seed");
   const Json* passes = json.Find("passes");
   const Json* numbers = json.Find("tallies");
-  if (!is_text("options") || !is_text("anomaly") || !is_text("site")) return false;
+  const std::optional<Failure> failure = FailureFromJson(json);
+  if (!is_text("options") || !failure.has_value()) return false;
   if (seed == nullptr || !seed->is_int() || passes == nullptr || !passes->is_bool()) return false;
   if (numbers == nullptr || !numbers->is_array() || numbers->AsArray().size() % kNumbersOfTrait != 0) return false;
   const Json::Array& list = numbers->AsArray();
   if (!std::all_of(list.begin(), list.end(), [](const Json& each) { return each.is_int(); })) return false;
   const auto number = [&](size_t i) { return static_cast<uint64_t>(list[i].AsInt()); };
-  *census = {static_cast<uint64_t>(seed->AsInt()), json.Find("options")->AsString(), passes->AsBool(),
-             json.Find("anomaly")->AsString(),     json.Find("site")->AsString(),    {}};
+  *census = {static_cast<uint64_t>(seed->AsInt()), json.Find("options")->AsString(), passes->AsBool(), *failure, {}};
   for (size_t i = 0; i < list.size(); i += kNumbersOfTrait) {
     census->tallies[number(i)] = {number(i + 1), number(i + 2), number(i + 3)};
   }
@@ -41,7 +41,7 @@ std::string OptionsOf(RunConfig config) {
 }
 
 Census CensusOf(const RunConfig& config, const RunSummary& summary, Trace recorded) {
-  Census census{config.seed, OptionsOf(config), summary.valid == Validity::kValid, summary.anomaly, summary.site, {}};
+  Census census{config.seed, OptionsOf(config), summary.valid == Validity::kValid, summary.failure, {}};
   const Trace trace = Linked(std::move(recorded));
   const Symptom none;
   const RunFacts facts(trace, none);
@@ -59,9 +59,8 @@ Json ToJson(const std::vector<Census>& censuses) {
     runs.push_back(Json::ObjectOf({{"seed", static_cast<int64_t>(census.seed)},
                                    {"options", census.options},
                                    {"passes", census.passes},
-                                   {"anomaly", census.anomaly},
-                                   {"site", census.site},
                                    {"tallies", std::move(numbers)}}));
+    AddToJson(census.failure, &runs.back());
   }
   return Json::ObjectOf({{"format", kCensusFormat}, {"runs", std::move(runs)}});
 }

@@ -16,8 +16,7 @@ struct Census {
   uint64_t seed = 0;
   std::string options;  // equal for runs that differ only in their seeds
   bool passes = false;
-  std::string anomaly;
-  std::string site;
+  Failure failure;
   std::map<uint64_t, Tally> tallies;  // by trait
 };
 

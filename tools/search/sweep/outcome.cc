@@ -6,8 +6,8 @@ std::string GroupOf(const SweepOutcome& outcome) {
   if (outcome.status == ExitStatus::kBug) return "internal-error";
   if (outcome.status == ExitStatus::kNotReproduced) return "not-reproduced";
   const RunSummary& summary = outcome.summary;
-  if (summary.anomaly.empty()) return std::string(ToString(summary.valid));
-  return NameOfFailure(summary);
+  if (summary.failure.anomaly.empty()) return std::string(ToString(summary.valid));
+  return NameOf(summary.failure);
 }
 
 SeedEnd EndOf(const SweepOutcome& outcome) { return {outcome.status, IsFailure(outcome) ? GroupOf(outcome) : ""}; }

@@ -22,8 +22,8 @@ class SeedLimit {
   // Turns the result of a run that was stopped at the limit into an unknown verdict.
   static void MarkStopped(RunSummary* summary) {
     summary->valid = Validity::kUnknown;
-    summary->reason = summary->anomaly = "too-slow";
-    summary->site.clear();
+    summary->reason = "too-slow";
+    summary->failure = {summary->reason};
     summary->text = Concat("stopped after more than ", kFactor, " times the real time of an average seed");
   }
 

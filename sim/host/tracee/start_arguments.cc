@@ -1,0 +1,47 @@
+#include "sim/host/tracee/start_arguments.h"
+
+#include "sim/host/arch/breakpoint.h"
+
+namespace gyre {
+namespace {
+
+// argc, argv, envp and the auxiliary vector, which are all below the first argument's text.
+std::vector<uint64_t> StartVectors(pid_t pid, uint64_t stack) {
+  uint64_t text = 0;
+  if (!ReadValue(pid, stack + 8, &text) || text < stack) return {};
+  std::vector<uint64_t> words((text - stack) / 8);
+  if (!ReadMemory(pid, stack, words.data(), words.size() * 8)) return {};
+  size_t end = words[0] + 2;
+  while (end < words.size() && words[end] != 0) ++end;
+  for (++end; end < words.size() && words[end] != 0;) end += 2;
+  words.resize(end + 2);
+  return words;
+}
+
+}  // namespace
+
+std::vector<std::string> ReadStartArguments(const Thread& thread) {
+  constexpr size_t kMaxArgumentBytes = 4096;
+  const std::vector<uint64_t> words = StartVectors(thread.process->pid, thread.regs.stack());
+  std::vector<std::string> arguments(words.empty() ? 0 : words[0]);
+  for (size_t i = 0; i < arguments.size(); ++i) {
+    if (!ReadString(thread.process->pid, words[i + 1], kMaxArgumentBytes, &arguments[i])) arguments[i].clear();
+  }
+  return arguments;
+}
+
+bool InsertStartArgument(Thread& thread, size_t position, const std::string& argument) {
+  const pid_t pid = thread.process->pid;
+  std::vector<uint64_t> words = StartVectors(pid, thread.regs.stack());
+  if (words.empty() || position > words[0]) return false;
+  const uint64_t text = thread.regs.stack() + words.size() * 8 - argument.size() - 1;
+  words.insert(words.begin() + static_cast<ptrdiff_t>(position) + 1, text);
+  ++words[0];
+  const uint64_t stack = (text - words.size() * 8) & ~uint64_t{15};
+  if (!WriteMemory(pid, stack, words.data(), words.size() * 8)) return false;
+  WriteMemory(pid, text, argument.c_str(), argument.size() + 1);
+  SetStack(stack, &thread.regs);
+  return thread.regs.WriteChanges(thread.tid);
+}
+
+}  // namespace gyre

@@ -1,0 +1,111 @@
+#include "tools/run/failure.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "sim/base/concat.h"
+#include "sim/base/digest.h"
+#include "tools/base/json_fields.h"
+
+namespace gyre {
+
+static void ListFields(WitnessStep& of, auto visit) { visit("f", of.f), visit("after_fault", of.after_fault); }
+
+static void ListFields(Failure& of, auto visit) {
+  visit("source", of.source), visit("test", of.test), visit("place", of.place), visit("message", of.message);
+  visit("checksum", of.checksum), visit("witness", of.witness), visit("listed_test", of.listed_test);
+  visit("site_by_last_line", of.site_by_last_line);
+}
+
+namespace {
+
+std::string WithoutDigits(std::string text) {
+  std::erase_if(text, absl::ascii_isdigit);
+  return text;
+}
+
+bool IsSameText(const std::string& saved, const std::string& now, bool is_edited) {
+  return saved == now || (is_edited && WithoutDigits(saved) == WithoutDigits(now));
+}
+
+bool HasStoredSite(const std::string& site, const Failure& now, bool is_edited) {
+  // The oldest files have no site, and some have color codes in it.
+  return site.empty() || site.find('\x1b') != std::string::npos || site == now.site_by_last_line ||
+         IsSameText(site, SiteOf(now), is_edited);
+}
+
+}  // namespace
+
+FailureMatch Compare(const Failure& saved, const Failure& now, bool is_edited) {
+  using enum FailureMatch;
+  if (saved.anomaly != now.anomaly) return kOther;
+  if (saved.stored_site.has_value()) {
+    if (HasStoredSite(*saved.stored_site, now, is_edited)) return kSame;
+    return !now.test.empty() && saved.stored_site->starts_with(Concat(now.source, ": ", now.test, ":")) ? kSameTest : kOther;
+  }
+  if (!saved.checksum.empty() && now.checksum.empty()) return Compare(saved, WithoutOutput(now), is_edited);
+  const bool has_message = IsSameText(saved.message, now.message, is_edited) && saved.checksum == now.checksum;
+  // The message of an invariant may have names in it, which no mask covers.
+  if (saved.anomaly == "invariant-violated") return saved.place == now.place || (is_edited && has_message) ? kSame : kOther;
+  const bool has_source = IsSameText(saved.source, now.source, is_edited) || (is_edited && !saved.test.empty());
+  if (!has_source || saved.test != now.test) return kOther;
+  if (has_message) return kSame;
+  return saved.anomaly == "command-failed" || !saved.test.empty() ? kSameTest : kOther;
+}
+
+std::string SiteOf(const Failure& failure) {
+  if (failure.stored_site.has_value()) return *failure.stored_site;
+  if (failure.anomaly == "invariant-violated") return failure.place;
+  std::string site;
+  for (const std::string* part : {&failure.source, &failure.test, &failure.message}) {
+    if (!part->empty()) site += Concat(site.empty() ? "" : ": ", *part);
+  }
+  return site;
+}
+
+std::string NameOf(const Failure& failure) {
+  const std::string site = SiteOf(failure);
+  return site.empty() ? failure.anomaly : Concat(failure.anomaly, " (", site, ")");
+}
+
+Failure WithoutOutput(Failure failure) {
+  if (failure.stored_site.has_value()) failure.stored_site = "";
+  failure.site_by_last_line.clear();
+  // pytest puts the values of a test's parameters into its name.
+  if (const size_t parameters = failure.test.find('['); parameters != std::string::npos && parameters > 0) {
+    failure.test.resize(parameters);
+    failure.listed_test.resize(std::min(failure.listed_test.find('['), failure.listed_test.size()));
+  }
+  if (failure.checksum.empty()) failure.checksum = ShortChecksumOf(WithoutDigits(std::exchange(failure.message, "")));
+  return failure;
+}
+
+std::string ShortChecksumOf(std::string_view text) { return Concat("#", DigestOf(text).Hex().substr(0, 3)); }
+
+void AddToJson(const Failure& failure, Json* object) {
+  const std::string site = SiteOf(failure);
+  object->Set("site", site.empty() ? Json() : Json(site));
+  object->Set("anomaly", failure.anomaly.empty() ? Json() : Json(failure.anomaly));
+  if (failure.anomaly.empty() || failure.stored_site.has_value()) return;
+  Json identity = EncodeFields(failure);
+  std::erase_if(identity.AsObject(), [](const Json::Member& field) { return field.second == Json(""); });
+  object->Set("identity", std::move(identity));
+}
+
+std::optional<Failure> FailureFromJson(const Json& object) {
+  Failure failure;
+  std::string site;
+  for (const auto& [name, text] : {std::pair("anomaly", &failure.anomaly), std::pair("site", &site)}) {
+    const Json* value = object.Find(name);
+    if (value == nullptr || value->is_null()) continue;
+    if (!value->is_string()) return std::nullopt;
+    *text = value->AsString();
+  }
+  const Json* identity = object.Find("identity");
+  if (identity == nullptr) failure.stored_site = site;
+  std::string wrong;
+  return identity == nullptr || DecodeFields(*identity, &failure, &wrong) ? std::optional(failure) : std::nullopt;
+}
+
+}  // namespace gyre

@@ -1,0 +1,61 @@
+// Failure: the identity of a run's first problem. Sweeps, searches and replay all compare failures with Compare. Plain
+// values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/base/json.h"
+
+namespace gyre {
+
+// A kind of operation, or a test command, that had to work for the failure to show.
+struct WitnessStep {
+  std::string f;
+  bool after_fault = false;
+
+  bool operator==(const WitnessStep& other) const = default;
+};
+
+struct Failure {
+  std::string anomaly = {};  // empty: the run has no problem
+  std::string source = {};   // the failed command or client, or how a node ended: "exit 2"
+  std::string test = {};
+  std::string place = {};     // of a workload's violated invariant: "seats.py:30"
+  std::string message = {};   // secrets are masked first, and then values that vary between runs
+  std::string checksum = {};  // replaces a message that may quote a private value
+  // The witness. A changed program passes only if these run again.
+  std::vector<WitnessStep> witness = {};
+  std::string listed_test = {};  // as TestFailure::listed
+  // Earlier releases stored only the site, and some took it from a crashed node's last line.
+  std::optional<std::string> stored_site = {};
+  std::string site_by_last_line = {};
+};
+
+enum class FailureMatch : uint8_t {
+  kSame,
+  kSameTest,  // the same test or script fails with another message
+  kOther,
+};
+// With `is_edited`, the program has changed, so line numbers and constants may differ.
+FailureMatch Compare(const Failure& saved, const Failure& now, bool is_edited = false);
+
+// "pytest: test_total: assert total == 4"; empty for most anomalies of checkers.
+std::string SiteOf(const Failure& failure);
+// "lost", "exit (exit 2: no quorum)". Two failures of one program have the same name if Compare finds them the same.
+std::string NameOf(const Failure& failure);
+
+// The failure without text from the program's output. Compare still recognizes it.
+Failure WithoutOutput(Failure failure);
+// Enough to tell two texts apart, but too short to recover either.
+std::string ShortChecksumOf(std::string_view text);
+
+// Sets "anomaly", "site" and "identity".
+void AddToJson(const Failure& failure, Json* object);
+// Returns nullopt if one of those fields is invalid.
+std::optional<Failure> FailureFromJson(const Json& object);
+
+}  // namespace gyre

@@ -1,0 +1,170 @@
+#include "tools/run/first_problem.h"
+
+#include <algorithm>
+
+#include "checkers/commands.h"
+#include "checkers/witness.h"
+#include "sim/base/concat.h"
+#include "sim/test_output/error_line.h"
+#include "sim/test_output/runners.h"
+#include "tools/base/console.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kSiteColumns = 200;
+
+// The only way to read the text of a problem, so that no step sees a secret.
+class MaskedFacts {
+ public:
+  MaskedFacts(const Json* facts, const ValueMasker* secrets) : facts_(facts), secrets_(secrets) {}
+
+  std::string operator[](std::string_view name) const {
+    const Json* fact = facts_ == nullptr ? nullptr : facts_->Find(name);
+    std::string text = fact != nullptr && fact->is_string() ? fact->AsString() : "";
+    secrets_->Mask(&text);
+    return text;
+  }
+  MaskedFacts Part(std::string_view name) const { return {facts_->Find(name), secrets_}; }
+
+ private:
+  const Json* facts_;
+  const ValueMasker* secrets_;
+};
+
+// Numbers are pids, lines of a trace or addresses, and differ between two crashes at one place.
+std::string MessageOfCrash(const std::string& how, std::string_view line) {
+  std::string text = Concat(how, ": ");
+  for (const char c : line) {
+    if (!test_output::IsDigit(c)) {
+      text.push_back(c);
+    } else if (text.back() != '#') {
+      text.push_back('#');
+    }
+  }
+  text = Shortened(text, kSiteColumns);
+  return text.substr(std::min(how.size() + 2, text.size()));
+}
+
+// `facts` are those of a TestFailure.
+void AddFailedTest(const MaskedFacts& facts, Failure* failure) {
+  failure->test = facts["test"];
+  failure->listed_test = facts["listed"];
+  const auto after_test = [&](const std::string& text) {
+    return failure->test.empty() ? text : text.substr(std::min(failure->test.size() + 2, text.size()));
+  };
+  // The identity has lost the digits of a secret, so the mask would miss the rest of it.
+  const std::string headline = after_test(facts["headline"]);
+  const bool has_secret = test_output::Contains(headline, kMasked);
+  failure->message = has_secret ? test_output::MaskValues(headline) : after_test(facts["identity"]);
+}
+
+Failure FailureOfAnomaly(const Anomaly& anomaly, const MaskedFacts& facts) {
+  Failure failure = {anomaly.kind};
+  if (anomaly.kind == "invariant-violated") {
+    failure.place = facts["where"];
+    failure.message = Shortened(test_output::MaskValues(facts["message"]), kSiteColumns);
+  } else if (anomaly.kind == "command-failed") {
+    // Without the container's name, because replicas have the same commands.
+    failure.source = test_output::TextAfter(facts["command"], "/");
+    AddFailedTest(facts.Part("failure"), &failure);
+    if (failure.test.empty() && failure.message.empty()) {
+      failure.message = Concat("exit ", anomaly.witness.Find("status")->AsInt());
+    }
+  }
+  return failure;
+}
+
+Failure FailureOfFinding(const RunFinding& finding, const MaskedFacts& facts) {
+  Failure failure = {finding.kind};
+  if (finding.kind == "assertion") failure.message = Shortened(facts["message"], kSiteColumns);
+  if (finding.kind != "exit" && finding.kind != "signal") return failure;
+  if (finding.facts.Find("failure") != nullptr) {
+    failure.source = finding.node;
+    AddFailedTest(facts.Part("failure"), &failure);
+    return failure;
+  }
+  const std::string log = facts["stderr"];
+  const std::string assertion = facts["assertion"];
+  failure.source = facts["how"];
+  failure.message = MessageOfCrash(failure.source, assertion.empty() ? ErrorLineOf(log) : assertion);
+  const std::string last = MessageOfCrash(failure.source, LastLineOf(log));
+  if (last != failure.message) failure.site_by_last_line = Concat(failure.source, ": ", last);
+  return failure;
+}
+
+size_t FirstFaultIn(const History& history) {
+  return static_cast<size_t>(std::ranges::find(history.ops(), kNemesis, &Op::process) - history.ops().begin());
+}
+
+std::string_view StepNameOf(const Op& op) {
+  const std::optional<CommandRun> run = ParseCommandRun(op);
+  return run.has_value() ? run->command : op.f.text();
+}
+
+// A crash names no operations. Any operation that succeeded may then be needed.
+std::vector<WitnessStep> WitnessStepsOf(const History& history, const std::vector<int64_t>& named) {
+  const size_t first_fault = FirstFaultIn(history);
+  std::vector<WitnessStep> steps;
+  for (size_t i = 0; i < history.size(); ++i) {
+    const auto is_named = [&](size_t at) { return std::ranges::binary_search(named, static_cast<int64_t>(at)); };
+    const bool is_needed = named.empty() ? !history[i].recovery : is_named(i) || is_named(history.pair(i));
+    if (history[i].type != OpType::kOk || !is_needed) continue;
+    const std::string_view f = StepNameOf(history[i]);
+    auto step = std::ranges::find(steps, f, &WitnessStep::f);
+    if (step == steps.end()) step = steps.insert(step, {std::string(f)});
+    step->after_fault = step->after_fault || (history.pair(i) > first_fault && !named.empty());
+  }
+  return steps;
+}
+
+void AddIntegers(const Json& json, std::vector<int64_t>* integers) {
+  if (json.is_int()) integers->push_back(json.AsInt());
+  if (!json.is_array()) return;
+  for (const Json& each : json.AsArray()) AddIntegers(each, integers);
+}
+
+}  // namespace
+
+FirstProblem FirstProblemOf(const RunResult& result) {
+  const bool storm = result.simulation.reason == EndReason::kMessageStorm;  // which explains whatever clients saw
+  if (!result.anomalies.empty() && !storm) return {.anomaly = result.anomalies.data()};
+  if (result.simulation.reason != EndReason::kCompleted) return {.ended_early = true};
+  for (const auto matters : {&RunFinding::invalidates, &RunFinding::casts_doubt}) {
+    for (const RunFinding& finding : result.simulation.findings) {
+      if (finding.*matters) return {.finding = &finding};
+    }
+  }
+  return {};
+}
+
+Failure FailureOf(const RunResult& result, const ValueMasker& secrets) {
+  const FirstProblem first = FirstProblemOf(result);
+  if (first.ended_early) return {std::string(ToString(result.simulation.reason))};
+  if (first.anomaly == nullptr && first.finding == nullptr) {
+    return {result.valid == Validity::kValid ? "" : std::string(ToString(result.valid))};
+  }
+  Failure failure = first.anomaly != nullptr ? FailureOfAnomaly(*first.anomaly, {&first.anomaly->witness, &secrets})
+                                             : FailureOfFinding(*first.finding, {&first.finding->facts, &secrets});
+  failure.witness = WitnessStepsOf(result.simulation.history, NamedOperations(first.anomaly ? first.anomaly->witness : Json()));
+  return failure;
+}
+
+std::vector<int64_t> NamedOperations(const Json& witness) {
+  std::vector<int64_t> positions;
+  for (const std::string_view name : kOperationMembers) {
+    if (const Json* named = witness.is_object() ? witness.Find(name) : nullptr) AddIntegers(*named, &positions);
+  }
+  std::sort(positions.begin(), positions.end());
+  return positions;
+}
+
+bool HasStep(const History& history, const WitnessStep& step) {
+  const size_t first = step.after_fault ? FirstFaultIn(history) : 0;
+  for (size_t i = first; i < history.size(); ++i) {
+    if (history[i].type == OpType::kOk && history.pair(i) >= first && StepNameOf(history[i]) == step.f) return true;
+  }
+  return false;
+}
+
+}  // namespace gyre

@@ -1,0 +1,28 @@
+// Finds the problem that a run reports first, and makes its Failure. Pure functions.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "tools/run/failure.h"
+#include "tools/run/run_result.h"
+
+namespace gyre {
+
+// At most one field is set, and it points into the result.
+struct FirstProblem {
+  const Anomaly* anomaly = nullptr;
+  bool ended_early = false;
+  const RunFinding* finding = nullptr;
+};
+FirstProblem FirstProblemOf(const RunResult& result);
+
+Failure FailureOf(const RunResult& result, const ValueMasker& secrets);
+
+// The positions in the history of the operations that an anomaly's witness names, ascending.
+std::vector<int64_t> NamedOperations(const Json& witness);
+
+// Whether the history has a successful operation for the step.
+bool HasStep(const History& history, const WitnessStep& step);
+
+}  // namespace gyre

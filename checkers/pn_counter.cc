@@ -160,7 +160,7 @@ std::optional<Anomaly> FirstImpossibleRead(const History& history) {
       int64_t& sum = op.value.AsInt() < 0 ? least : greatest;
       if (__builtin_add_overflow(sum, op.value.AsInt(), &sum)) break;
     }
-    if (op.f != read || op.type != OpType::kOk || is_first_half || !op.value.is_int()) continue;
+    if (op.f != read || op.type != OpType::kOk || op.final || is_first_half || !op.value.is_int()) continue;
     if (least <= op.value.AsInt() && op.value.AsInt() <= greatest) continue;
     const Json positions = Positions(history, op.index.value());
     return Anomaly{"impossible-sum", Json::ObjectOf({{"read", positions}, {"value", op.value}, {"least", least},

@@ -104,10 +104,11 @@ struct CommentThread {
 
 }  // namespace
 
-Verdict CheckLongFork(const History& history, const CheckOptions&) {
+Verdict CheckLongFork(const History& history, const CheckOptions& options) {
   const Json reads("r"), writes("w");
   std::map<Json, std::vector<GroupRead>, JsonLess> groups;  // by their keys
-  JsonSet written;
+  std::map<Json, Json, JsonLess> written;
+  ReadTally tally;
   for (const Op& op : history.ops()) {
     if (op.process == kNemesis || !op.value.is_array()) continue;
     GroupRead read{op.index.value(), {}};
@@ -116,15 +117,20 @@ Verdict CheckLongFork(const History& history, const CheckOptions&) {
       if (!HasParts(mop, 3)) continue;
       const Json::Array& parts = mop.AsArray();
       const bool is_write = op.type == OpType::kInvoke && parts[0] == writes;
-      if (is_write && !written.insert(parts[1]).second) return KeyWrittenTwice(parts[1]);
+      if (is_write && !written.emplace(parts[1], parts[2]).second) return KeyWrittenTwice(parts[1]);
       if (op.type != OpType::kOk || parts[0] != reads) continue;
       keys.insert(parts[1]);
-      if (!parts[2].is_null()) read.seen.insert(parts[1]);
+      if (parts[2].is_null()) continue;
+      read.seen.insert(parts[1]);
+      const auto write = written.find(parts[1]);
+      if (options.parity != Parity::kOurs || write == written.end() || write->second == parts[2]) continue;
+      const int64_t index = &mop - op.value.AsArray().data();
+      tally.Report("unwritten-read",
+                   Json::ObjectOf({{"op", Positions(history, read.position)}, {"mop-index", index}, {"mop", mop}}));
     }
     if (keys.size() < 2 || keys.size() != op.value.AsArray().size()) continue;
     groups[Json::Array(keys.begin(), keys.end())].push_back(std::move(read));
   }
-  ReadTally tally;
   for (auto& [keys, group] : groups) FindFork(history, group, &tally);
   return std::move(tally).ToVerdict("no group of keys was read twice with a write visible");
 }

@@ -323,9 +323,12 @@ Verdict QueueCheck::Judge() {
   Verdict verdict;
   if (!anomalies_.empty()) verdict.valid = Validity::kInvalid;
   std::string error;
-  if (anomalies_.empty() && options_.parity == Parity::kOurs && missing_.size() > unanswered_.size()) {
-    error = Concat(missing_.size(), " elements were never dequeued, but no later dequeue found the queue empty, so "
-                                    "they may or may not be lost");
+  // The recovery check enqueues after the drain.
+  const size_t undrained = static_cast<size_t>(std::ranges::count_if(
+      missing_, [&](const QueuedElement* element) { return !history_[element->acknowledged].recovery; }));
+  if (anomalies_.empty() && options_.parity == Parity::kOurs && undrained > unanswered_.size()) {
+    error = Concat(undrained, " elements were never dequeued, but no later dequeue found the queue empty, so they may "
+                              "or may not be lost");
   }
   if (!error.empty()) verdict.valid = Validity::kUnknown;
   verdict.anomalies = std::move(anomalies_);

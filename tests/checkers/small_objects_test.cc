@@ -51,7 +51,8 @@ void Check(Checker checker, const Row& row) {
 TEST_CASE("counters that must be exact at the end") {
   for (const Row& row : {
            Row{"", Validity::kUnknown, "@no-read-succeeded-end", ""},
-           Row{"0:add2 0:ok 1:r 1:ok7", Validity::kUnknown, "@no-read-succeeded-end-2", ""},
+           Row{"0:add2 0:ok 1:r 1:ok0", Validity::kUnknown, "@no-read-succeeded-end-2", ""},
+           Row{"0:add2 0:ok 1:r 1:ok7", Validity::kInvalid, "@impossible-sum", ""},
            Row{"0:add2 0:ok 9:r 9:ok2", Validity::kValid, "",
                "{'valid?':true,'errors':null,'final-reads':[2],'acceptable':[[2,2]]}"},
            Row{"0:add2 0:fail 9:r 9:ok2", Validity::kInvalid, "@wrong-final-something-counted", ""},

@@ -7,22 +7,22 @@ import unittest
 
 import runs
 
-# Stores a value of 100 bytes in three steps. Each bug mishandles a client that has gone away.
+# Stores a value of three TCP segments in three steps. Each bug mishandles a client that has gone away.
 SERVER = """#!/usr/bin/python3 -BS
 import os, select, socket, threading, time
-BUG, value, lock = os.environ.get("BUG"), b"0" * 100, threading.Lock()
+BUG, value, lock = os.environ.get("BUG"), b"0" * 4000, threading.Lock()
 
 def serve(client):
     global value
     with client, lock:
-        request = client.makefile("rb").read(101)
+        request = client.makefile("rb").read(4001)
         if request[:1] == b"g":
             return client.sendall(value)
-        if len(request) < 101:
+        if len(request) < 4001:
             print("cut short", flush=True)
-            value = request[1:].ljust(100) if BUG == "stores-a-part" else value
+            value = request[1:].ljust(4000) if BUG == "stores-a-part" else value
             return
-        old, value = value, b"-" * 100
+        old, value = value, b"-" * 4000
         for step in range(3):
             if select.select([client], [], [], 0)[0]:
                 print("gone in step", step, client.recv(1), flush=True)
@@ -47,12 +47,12 @@ class Value(gyre.Workload):
 
     def invoke(self, node, op):
         with socket.create_connection((node, 8000)) as server:
-            server.sendall(op["f"][0].encode() + b"1" * 100)
-            return server.makefile("rb").read(100).decode()
+            server.sendall(op["f"][0].encode() + b"1" * 4000)
+            return server.makefile("rb").read(4000).decode()
 
     def check(self, history):
         for op in history:
-            if op["outcome"] == "ok" and op["result"] not in ("0" * 100, "1" * 100):
+            if op["outcome"] == "ok" and op["result"] not in ("0" * 4000, "1" * 4000):
                 raise gyre.Violation("a damaged value", op)
 
 gyre.main(Value)
@@ -93,6 +93,12 @@ class HangUp(runs.RunsTestCase):
                 decisions = map(json.loads, self.read("store/latest/decisions.jsonl").splitlines())
                 self.assertEqual([each["kind"] for each in decisions].count("hang-up"), 1)
                 self.gyre("replay", "--strict", status=1)
+
+    def test_a_write_of_one_segment_is_never_cut(self):
+        for name, text in ("server.py", SERVER), ("value.py", WORKLOAD):
+            self.write(name, text.replace("400", "140"), 0o755)
+        self.gyre("test", "--seed", 1, *OPTIONS, "--rate", 100, "--faults", "faults.jsonl", "--env", "BUG=stores-a-part", status=0)
+        self.assertIn("gone in step", self.read("store/latest/node-logs/n0.log"))
 
     def test_standard_faults_include_it_only_for_tcp_clients(self):
         self.gyre("test", "--seed", 1, *OPTIONS, "--time-limit", 1, "--nemesis", "standard")

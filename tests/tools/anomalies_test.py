@@ -25,6 +25,7 @@ ONE_OF_TWO = re.compile(r'return \{[^{};"]*\? "([\w-]+)" : "([\w-]+)",')  # retu
 # Tables of kinds: the file, and the lines from the first text to the second.
 TABLES = [
     ("checkers/kafka/results.cc", '    "duplicate", ', "};"),
+    ("checkers/pn_counter.cc", "return Anomaly{", ","),
     ("checkers/transactions/cycle_search.cc", '    {"G-single-item",', "};"),
     ("checkers/transactions/register_saturation.cc", "kRelationKinds[] =", "};"),
     ("checkers/transactions/weak_isolation.cc", "kCycleKinds[] =", "};"),

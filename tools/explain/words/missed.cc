@@ -111,9 +111,10 @@ std::string MissedServer(std::string_view error) {
 }  // namespace
 
 std::string WhatIsMissed(const NodeSpec& node, std::string_view log) {
-  // When a server exits, its adapter logs one more line. Skip that line.
+  // When a server exits, its adapter logs one more line, and perhaps a last attempt to connect. Skip those lines.
   if (const std::string_view last = LastLineOf(log); MentionsAny(last, {" exited with status "})) {
     log = log.substr(0, log.rfind(last));
+    if (LastLineOf(log).starts_with("Waiting for ")) log = log.substr(0, log.rfind("Waiting for "));
   }
   const std::string_view error = ErrorLineOf(log);
   std::string missed = MissedFile(node, error);

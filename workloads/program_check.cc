@@ -113,7 +113,8 @@ absl::StatusOr<Verdict> CheckInvariants(WorkloadProgram& program, const History&
 // To check the later operations, each final operation gets an unknown outcome, as if it had timed out.
 absl::StatusOr<Verdict> CheckInvariantsOfAllPhases(WorkloadProgram& program, const History& history,
                                                    std::vector<UserCall> calls, const CheckOptions& options) {
-  const auto recovery = std::ranges::find_if(calls, [&](const UserCall& call) { return history[call.invoke].recovery; });
+  const auto recovery =
+      std::ranges::find_if(calls, [&](const UserCall& call) { return history[call.invoke].recovery; });
   if (recovery == calls.end() || std::ranges::none_of(history.ops(), &Op::final)) {
     return CheckInvariants(program, history, calls, options);
   }

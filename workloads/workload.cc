@@ -48,6 +48,7 @@ SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, Scrip
       script == nullptr ? MainPhase(options, std::make_unique<SharedGenerator>(generator))
                         : Scripted(script, generator);
   if (workload.probes_per_node > 0) load.probes = generator;
+  load.must_serve = script != nullptr;  // a crash may shrink to no operations
   load.probes_per_node = workload.probes_per_node;
   load.final_generator = std::move(workload.final_generator);
   load.converges = workload.converges;

@@ -23,6 +23,7 @@
 #include "sim/loop/harness.h"
 #include "sim/loop/node_names.h"
 #include "sim/loop/servers.h"
+#include "sim/loop/storm.h"
 #include "sim/net/envelope.h"
 #include "sim/net/packet_transit.h"
 #include "sim/net/transit.h"
@@ -54,13 +55,6 @@ std::vector<NodeId> AskedOf(const SimulationConfig& config, const std::vector<No
   return asked;
 }
 
-// What had happened when a finding made the run invalid.
-struct Invalidation {
-  Instant time;
-  uint64_t messages = 0;
-  uint64_t operations = 0;
-};
-
 class Simulation {
  public:
   Simulation(const SimulationConfig& config, std::vector<std::unique_ptr<Node>>& nodes, SimulationLoad load,
@@ -72,6 +66,7 @@ class Simulation {
         converges_(load.converges),
         main_generator_(std::move(load.generator)),
         probes_(std::move(load.probes)),
+        must_serve_(load.must_serve),
         probes_per_node_(load.probes_per_node),
         transit_(config.network, &hooks, &queue_),
         packet_transit_(&hooks, &queue_, &transit_),
@@ -132,6 +127,7 @@ class Simulation {
   const bool converges_;
   GeneratorPtr main_generator_;
   const std::shared_ptr<Generator> probes_;
+  const bool must_serve_;
   const uint64_t probes_per_node_;
   EventQueue queue_;
   Transit transit_;
@@ -159,7 +155,7 @@ class Simulation {
   Instant instant_;               // of the last event, and
   uint64_t events_at_instant_ = 0;  // how many there were at it
 
-  std::optional<Invalidation> invalid_since_;
+  std::optional<RunTotals> invalid_since_;  // when a finding made the run invalid
 };
 
 absl::StatusOr<SimulationResult> Simulation::Run() {
@@ -386,9 +382,10 @@ void Simulation::ContinueAwaiting(Instant now) {
 }
 
 void Simulation::CheckRecovery(Instant now) {
-  const bool can_probe = probes_ != nullptr && clients_.watch().has_served();
+  const bool can_probe = probes_ != nullptr && (must_serve_ || clients_.watch().has_served());
+  const bool is_open = !faults_.Past().empty() || (can_probe && !clients_.watch().has_served());
   const bool has_failed = findings_.invalidated() || failure_.has_failed();
-  const bool is_wanted = !faults_.Past().empty() && config_.recover_within > Duration() && !has_failed;
+  const bool is_wanted = is_open && config_.recover_within > Duration() && !has_failed;
   if (!is_wanted || (!can_probe && WatchedServices().empty())) return End(EndReason::kCompleted, Json(), now);
   tests_deadline_ = Instant::Max();
   queue_.ClearAlarm(tests_alarm_);
@@ -500,23 +497,10 @@ void Simulation::End(EndReason reason, Json facts, Instant now) {
   Enter(Phase::kEnd, now);
 }
 
-// Whether the run may end early: it is invalid whatever follows, and its nodes send far more than any protocol needs. A
-// run that may still be valid only ends at max_messages.
-//
-// What is allowed grows with the work there is: for each operation every node may send ten messages to every other, and
-// it may send one every 100 us besides, as in heartbeats to a hundred others every 10 ms. A node that answers each
-// message with several is busy all the time and sends several every 50 us.
+// A run that may still be valid only ends at max_messages.
 bool Simulation::IsStorm(Instant now) const {
-  constexpr uint64_t kAtLeast = 100'000;
-  constexpr uint64_t kToEachOther = 10;
-  constexpr uint64_t kNsForEachMessage = 100'000;
-  if (!invalid_since_.has_value()) return false;
-  const uint64_t sent = transit_.sent() - invalid_since_->messages;
-  if (sent < kAtLeast) return false;
-  const uint64_t nodes = config_.nodes.size();
-  const uint64_t operations = clients_.operations() - invalid_since_->operations;
-  const uint64_t ns = static_cast<uint64_t>((now - invalid_since_->time).ns());
-  return sent - kAtLeast >= operations * nodes * nodes * kToEachOther + ns / kNsForEachMessage * nodes;
+  return invalid_since_.has_value() &&
+         IsStormBetween(*invalid_since_, {now, transit_.sent(), clients_.operations()}, config_.nodes.size());
 }
 
 Json Simulation::WithBusiestSender(Json facts) const {

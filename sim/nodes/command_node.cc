@@ -17,7 +17,7 @@ namespace {
 constexpr size_t kOutputInAnswer = 2000;       // bytes
 constexpr size_t kMaxListedOutput = 32 << 20;  // bytes that are searched for all failed tests
 constexpr int kStatusOfSignals = 128;          // as in a shell
-constexpr int kStatusesOfNoTests[] = {0, 5};  // pytest and unittest exit with 5
+constexpr int kStatusesOfNoTests[] = {0, 5};   // pytest and unittest exit with 5
 constexpr int kCrashCode = 13;                 // the protocol's code for an unknown outcome
 
 std::string ReplyTo(const Json& request, Json body) {

@@ -138,8 +138,7 @@ Arguments SelectInVitest(const RunnerCall& call) {
   const Arguments kept = WithoutOptions(call.arguments, "--testNamePattern -t");
   const auto may_be_file = [](const std::string& word) { return word != "run" && !word.starts_with('-'); };
   const bool adds_file = !Contains(file, " ") && std::ranges::none_of(kept, may_be_file);
-  return Joined(Joined(kept, {"-t", Concat("^ ?", name, "$")}),
-                adds_file ? Arguments{file} : Arguments());
+  return Joined(Joined(kept, {"-t", Concat("^ ?", name, "$")}), adds_file ? Arguments{file} : Arguments());
 }
 
 Arguments SelectInMocha(const RunnerCall& call) {

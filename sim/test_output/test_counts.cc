@@ -14,7 +14,7 @@ namespace {
 struct Summary {
   std::string_view start;
   std::string_view count;
-  int64_t weight = 1;  // times the number in `count`, or times 1 if it has none
+  int64_t weight = 1;             // times the number in `count`, or times 1 if it has none
   std::string_view skipped = {};  // the word after a number to subtract
 };
 

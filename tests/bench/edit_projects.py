@@ -43,6 +43,7 @@ def without(file: str, condition: str) -> Edit:
 LIBRARY = "cp $ROOT/workloads/sdk/workload/gyre.py ."
 LOSSY = "--latency 10 --latency-dist exponential --time-limit 10 --rate 30"
 NUMBERS = (2, 3, 5)
+REDIS = "exec redis-server --protected-mode no --save '' --appendonly yes --appendfsync"
 
 SEND = '            print(json.dumps({"src": self.node_id, "dest": dest, "body": body}), flush=True)'
 PYTHON_NODE = [
@@ -195,7 +196,8 @@ PROJECTS = [
                 constant("start.sh", "--hz {}", 10, 25), constant("start.sh", "--loglevel {}", "notice", "verbose"),
                 constant("registers.py", "KEYS = {}", 3, 8), Edit("registers.py", "register:", "user:42:register:"),
                 Edit("start.sh", "exec ", "sleep 0.2\nexec ")],
-            Edit("start.sh", "everysec", "always")),
+            # A power failure can tear the last write even if each write is synced.
+            Edit("start.sh", f"{REDIS} everysec", f"yes | redis-check-aof --fix appendonlydir/*.manifest\n{REDIS} always")),
 ]
 # The projects of the git histories. They need no compiler.
 HISTORIES = ["raft.py/leader-reads-locally", "raft.py/elects-outdated", "raft.py/commits-without-majority", "g-set", "counter/adds-twice",

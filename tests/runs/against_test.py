@@ -60,8 +60,10 @@ class Against(runs.RunsTestCase):
             self.gyre(*SWEEP, "--bin", "false", "--against", "false", status=2).out)
 
     def test_an_old_program_that_never_works_is_named(self) -> None:
+        self.write("never", NODE.replace("13579", "0123456789").replace("ACT", "sys.exit(3)"), 0o755)
         Message("old-program-valid-no").assert_in(
-            self.gyre(*SWEEP, "--bin", "./right", "--against", "false", status=0).out)
+            self.gyre(*SWEEP, "--bin", "./right", "--against", "./never", status=0).out)
+        self.assertIn("the old version does not start", self.gyre(*SWEEP, "--bin", "./right", "--against", "false", status=254).err)
 
     def test_arguments_of_its_own(self) -> None:
         Message("mended").assert_in(

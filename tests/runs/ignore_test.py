@@ -2,6 +2,7 @@
 """`gyre run --ignore` with real test runners: an ignored failure hides no other failure, and no missing test."""
 
 import os
+import re
 import shutil
 import subprocess
 import unittest
@@ -43,8 +44,8 @@ NODE = {"test/shop.js": "const { it } = require('node:test');\n" + MOCHA["test/s
 JEST = {"package.json": '{"scripts": {"test": "jest -i"}, "jest": {"transform": {}}}',
         "a.test.js": "// jest starts with the largest file.\ntest('known', () => { throw new Error('slow'); });\n",
         "b.test.js": "test('total', () => expect(3).toBe(TOTAL));\n"}
-RSPEC = {"spec/shop_spec.rb": "describe('shop') { it('known') { raise 'slow' }; it('total') { expect(3).to eq(TOTAL) } }\n"}
-MINITEST = {"shop.rb": """require 'minitest/autorun'
+RSPEC = {"spec/shop_spec.rb": "describe('shop') { it('known') { raise 'slow' }\n it('total') { expect(3).to eq(TOTAL) } }\n"}
+MINITEST = {"shop_test.rb": """require 'minitest/autorun'
 class Shop < Minitest::Test
   def test_known = flunk('slow')
   def test_total = assert_equal(3, TOTAL)
@@ -68,8 +69,13 @@ public class ShopTest {
 dependencies { testImplementation files('/usr/share/java/junit4.jar', '/usr/share/java/hamcrest.jar') }
 """}
 VITEST = {"a.test.js": "import { expect, test } from 'vitest';\n" + JEST["a.test.js"] + JEST["b.test.js"]}
-# tools/check wide installs the runners for JavaScript here.
-os.environ["PATH"] += f":{runs.BUILT}/../../test-runners/node_modules/.bin"
+# tools/check wide installs the runners for JavaScript here. GYRE_RUNNERS names a prefix with other versions.
+PREFIX = os.environ.get("GYRE_RUNNERS", f"{runs.BUILT}/../../test-runners")
+os.environ["PATH"] = f"{PREFIX}/bin:{PREFIX}/node_modules/.bin:{os.environ['PATH']}"
+FAILURE = r"""(throw new |raise |FAIL\(\) << )?[\w.!]*\(?["']slow["']\)?|false"""  # the statement that fails `known`
+SKIP_PYTHON = r"    def ", r"    @unittest.skip('')\n\g<0>"
+SKIP_SCRIPT = r"^(it|test)\(", r"\1.skip("
+SKIP_JAVA = "@org.junit.Test", r"@org.junit.Ignore \g<0>"
 JAR = "/usr/share/java/junit4.jar"
 
 
@@ -85,8 +91,9 @@ class Suites(runs.RunsTestCase):
         return self.gyre("run", "--seeds", "1-1", "--jobs", 1, "--late", 0, "--time-budget", 0.001, "--ignore", ignored, *options,
                          "--", *words)
 
-    def check(self, files, whole, early=(), empty=(), build="", status=0, builds_once=False):
-        """`whole` runs every test, each of `early` stops at the first failure, and each of `empty` selects no test."""
+    def check(self, files, whole, early=(), empty=(), build="", status=0, builds_once=False, skip=(), is_listed=True):
+        """`whole` runs every test, each of `early` stops at the first failure, and each of `empty` selects no test.
+        `skip` is a regular expression and its replacement, which skips each test that it matches."""
         if not shutil.which((build or whole).split()[0]):
             self.skipTest(f"{(build or whole).split()[0]} is not installed")
         self.prepare(files, 3, build)
@@ -107,10 +114,29 @@ class Suites(runs.RunsTestCase):
                 done = self.search(command)
                 self.assertIn(done.status, (1, 2), str(done))
                 self.assertNotRegex(done.out, "Not ignored: .*total")
+        if skip and (runs.ALL or not build):
+            self.check_skips(files, whole, build, skip, is_listed)
+
+    def check_skips(self, files, whole, build, skip, is_listed):
+        def edit(lines, pattern, new):
+            self.prepare({name: "".join(re.sub(pattern, new, line) if re.search(lines, line) else line for line in text.splitlines(True))
+                          for name, text in files.items()}, 3, build)
+
+        run = ["run", "--seed", 1, "--late", 0, "--", *whole.split()]
+        self.prepare(files, 3, build)
+        self.assertNotIn("gyre-report", self.gyre(*run, status=1).out)
+        self.gyre("save", "store/latest", "seeds/known.json", "--nearby", 0, status=0)
+        edit("known", *skip)
+        self.assertIn("NOT EXERCISED" if is_listed else "does not show whether",
+                      self.gyre("replay", "seeds/known.json", "--nearby", 1, status=2 if is_listed else 0).out)
+        edit("known", FAILURE, lambda found: {"s": "pass", "f": "true"}.get(found[0][0], ""))
+        self.gyre("replay", "seeds/known.json", "--nearby", 1, status=0)
+        edit("", *skip)
+        self.gyre(*run, status=2)
 
     def test_unittest(self):
         self.check(UNITTEST, "python3 -m unittest", ["python3 -m unittest -f", "python3 -m unittest -vf",
-                                                     "python3 -m unittest -k known && false"], ["python3 -m unittest -k typo"])
+                                                     "python3 -m unittest -k known && false"], ["python3 -m unittest -k typo"], skip=SKIP_PYTHON)
 
     def test_a_seed_that_passes_needs_no_proof(self):
         self.prepare({"test_shop.py": UNITTEST["test_shop.py"].replace('self.fail("slow")', "assert __import__('os').urandom(1)[0] < 128")}, 3)
@@ -129,72 +155,85 @@ class Suites(runs.RunsTestCase):
 
     @runs.long
     def test_pytest(self):
-        self.check(UNITTEST, "pytest -q", ["pytest -x", "pytest --maxfail=1", "pytest --stepwise"], ["pytest -k typo"])
+        self.check(UNITTEST, "pytest -q", ["pytest -x", "pytest --maxfail=1", "pytest --stepwise"], ["pytest -k typo"], skip=SKIP_PYTHON)
         self.write("test_shop.py", "import os\ndef test_total(): os.abort()\n")
         self.assertIn("\ntest_total: 1 of 1 seeds", self.search("pytest", "known", "--keep-going").out)
 
     @runs.long
     def test_go(self):
-        self.check(GO, "./shop.test", ["./shop.test -test.failfast"], ["./shop.test -test.run=typo"], "go test -vet=off -c")
+        self.check(GO, "./shop.test", ["./shop.test -test.failfast"], ["./shop.test -test.run=typo"], "go test -vet=off -c",
+                   skip=(r"^func .*?{", r"\g<0> t.Skip();"))
+        if runs.ALL:
+            self.prepare(GO, 4, "go test -vet=off -c")
         done = self.search("./shop.test -test.short -test.run=parent", "flaky")
         self.assertEqual(done.status, 2, str(done))
 
     @runs.long
     def test_ctest(self):
-        self.check(CTEST, "ctest", ["ctest --stop-on-failure"], ["ctest -R typo"])
+        self.check(CTEST, "ctest", ["ctest --stop-on-failure"], ["ctest -R typo"],
+                   skip=(r"add_test\((\w+).*", r"add_test(\1 false)\nset_tests_properties(\1 PROPERTIES SKIP_RETURN_CODE 1)"))
 
     @runs.long
     def test_googletest(self):
         self.check(GTEST, "./shop", ["./shop --gtest_fail_fast"], ["./shop --gtest_filter=typo"],
-                   "c++ shop.cc -o shop -lgtest -lgtest_main -pthread", builds_once=True)
+                   "c++ shop.cc -o shop -lgtest -lgtest_main -pthread", builds_once=True, skip=(r"^TEST.*?{", r"\g<0> GTEST_SKIP();"))
+        if runs.ALL:
+            self.prepare(GTEST, 4, "c++ shop.cc -o shop -lgtest -lgtest_main -pthread")
         self.write("CTestTestfile.cmake", "add_test(unit ./shop --gtest_filter=*known)\nadd_test(smoke false)\n")
         self.assertIn("Not ignored: smoke", self.search("ctest --output-on-failure").out)
 
     @runs.wide
     def test_catch2(self):
-        self.check(CATCH2, "./shop", ["./shop --abort", "./shop -x 1"], ["./shop typo"], "c++ shop.cc -o shop", builds_once=True)
+        self.check(CATCH2, "./shop", ["./shop --abort", "./shop -x 1"], ["./shop typo"], "c++ shop.cc -o shop", builds_once=True,
+                   skip=(r'TEST_CASE\("\w+"', r'\g<0>, "[.]"'), is_listed=False)
 
     @runs.wide
     def test_cargo(self):
         self.check(CARGO, "cargo test --offline --no-fail-fast", ["cargo test --offline"], ["cargo test --offline typo"],
-                   "cargo test --offline --no-run")
+                   "cargo test --offline --no-run", skip=(r"#\[test]", r"\g<0> #[ignore]"))
 
     @runs.languages
     def test_node(self):
-        self.check(NODE, "node --test")
+        self.check(NODE, "node --test", skip=SKIP_SCRIPT)
+
+    @runs.wide
+    def test_a_later_script_of_npm(self):
+        self.prepare({**NODE, "package.json": '{"scripts": {"test": "node --test", "posttest": "false"}}'}, 3)
+        self.assertEqual(self.search("npm test").status, 2)
 
     @runs.wide
     def test_mocha(self):
-        self.check(MOCHA, "mocha --no-bail", ["mocha --bail"], ["mocha --grep typo"])
+        self.check(MOCHA, "mocha --no-bail", ["mocha --bail"], ["mocha --grep typo"], skip=SKIP_SCRIPT)
         self.write("test/shop.js", "describe('a', () => { before(() => { throw 1; }); it('known', () => {}); it('b', () => {}); });")
         self.assertEqual(self.search("mocha --no-bail").status, 2)
 
     @runs.wide
     def test_jest(self):
-        self.check(JEST, "npm test", ["jest -i --bail"], ["jest -i -t typo"])
+        self.check(JEST, "npm test", ["jest -i --bail"], ["jest -i -t typo"], skip=SKIP_SCRIPT)
 
     @runs.wide
     def test_vitest(self):
-        os.symlink(f"{runs.BUILT}/../../test-runners/node_modules", self.path("node_modules"))
-        self.check(VITEST, "vitest run", ["vitest run --bail 1"], ["vitest run -t typo"])
+        os.symlink(f"{PREFIX}/node_modules", self.path("node_modules"))
+        self.check(VITEST, "vitest run", ["vitest run --bail 1"], ["vitest run -t typo"], skip=SKIP_SCRIPT)
 
     @runs.wide
     def test_rspec(self):
-        self.check(RSPEC, "rspec --no-fail-fast", ["rspec --fail-fast"], ["rspec -e typo"])
+        self.check(RSPEC, "rspec --no-fail-fast", ["rspec --fail-fast"], ["rspec -e typo"], skip=(r"\bit\(", "xit("))
 
     @runs.wide
     def test_minitest(self):
-        self.check(MINITEST, "ruby shop.rb", status=2)
+        self.check(MINITEST, "ruby shop_test.rb", empty=["ruby shop_test.rb -n typo"], status=2, skip=(" = .*", " = skip"))
 
     @runs.wide
     def test_junit4(self):
-        self.check(JUNIT4, f"java -cp .:{JAR} org.junit.runner.JUnitCore ShopTest", build=f"javac -cp {JAR} ShopTest.java")
+        self.check(JUNIT4, f"java -cp .:{JAR} org.junit.runner.JUnitCore ShopTest", build=f"javac -cp {JAR} ShopTest.java",
+                   skip=SKIP_JAVA, is_listed=False)
 
     @runs.wide
     def test_maven(self):
         maven = "mvn --offline --batch-mode -Dmaven.repo.local=/usr/share/maven-repo surefire:test"
         self.check(JAVA_PROJECT, maven, [f"{maven} -Dsurefire.skipAfterFailureCount=1"], status=2,
-                   build=f"javac -cp {JAR} -d target/test-classes src/test/java/ShopTest.java")
+                   build=f"javac -cp {JAR} -d target/test-classes src/test/java/ShopTest.java", skip=SKIP_JAVA)
 
     @runs.wide
     @unittest.skipUnless(shutil.which("gradle"), "gradle is not installed")

@@ -119,7 +119,10 @@ class Project:
     def save(self):
         self.sh(f"gyre save {self.run} seeds/bug.json")
         with open(f"{self.home}/seeds/bug.json", encoding="utf-8") as file:
-            self.case.assertNotIn(self.case.scratch, file.read().replace(self.env["GYRE_IMAGES"], ""))
+            text = file.read()
+        self.case.assertNotIn(self.case.scratch, text.replace(self.env["GYRE_IMAGES"], ""))
+        # The later cells get the file as a formatter would leave it.
+        self.case.write("projects/shop/seeds/bug.json", json.dumps(json.loads(text), sort_keys=True))
 
     def printed_command(self):
         self.assert_same_run(re.search(r"(?m)^::error .*%0AReplay: (.*)$", self.printed).group(1), self.elsewhere)
@@ -157,7 +160,7 @@ class Project:
         self.case.assertIn(f"Digest {self.failure['digest']}, as recorded.", printed)
 
     def replay_with_the_fix(self):
-        printed = self.sh("gyre replay seeds/bug.json", self.fixed)
+        printed = self.sh("gyre replay seeds/bug.json --nearby 2", self.fixed)
         Message("changed-since-run-recorded").assert_in(printed)
 
     def slow_restart(self):
@@ -169,7 +172,7 @@ class Project:
         self.build(directory)
         # gyre can delay its own operations, but not the requests within a user's test.
         has_users_test = "--client" in self.kind.options
-        printed = self.sh("gyre replay seeds/bug.json", directory, status=0 if has_users_test else 1)
+        printed = self.sh("gyre replay seeds/bug.json --nearby 3", directory, status=2 if has_users_test else 1)
         if has_users_test:
             Message("restart-not-checked").assert_in(printed)
         else:
@@ -178,7 +181,7 @@ class Project:
     def git_bisect(self):
         build = f"{self.kind.build} && " if self.kind.has_images else ""
         try:
-            printed = self.sh(f"git bisect start HEAD HEAD~3 && git bisect run sh -c '{build}gyre replay --bisect seeds/bug.json'")
+            printed = self.sh(f"git bisect start HEAD HEAD~3 && git bisect run sh -c '{build}gyre replay --bisect --nearby 1 seeds/bug.json'")
         finally:
             self.sh("git bisect reset")
             self.build(self.home)
@@ -192,12 +195,11 @@ class Project:
         self.case.assertLessEqual(len(small["config"]["faults"]), min(2, len(large["config"]["faults"])))
         self.case.assertLessEqual(small["result"]["operations"], 2)
         # The small run still shows this bug, and nothing else.
-        self.sh("gyre save store/latest seeds/small.json")
+        self.sh("gyre save store/latest seeds/small.json --nearby 2")
         shutil.copy(f"{self.home}/seeds/small.json", f"{self.fixed}/seeds")
-        fixed = subprocess.run([runs.GYRE, "replay", "seeds/small.json"], cwd=self.fixed, env=self.env, text=True,
+        fixed = subprocess.run([runs.GYRE, "replay", "seeds/small.json", "--nearby", "2"], cwd=self.fixed, env=self.env, text=True,
                                capture_output=True, check=False)
-        # Without any operation, a workload's checker has no verdict.
-        self.case.assertIn(fixed.returncode, (0, 2) if small["result"]["operations"] == 0 else (0,), fixed.stdout)
+        self.case.assertEqual(fixed.returncode, 0, fixed.stdout)
 
     def bisect(self):
         printed = self.sh(f"gyre bisect {self.run} {SEARCH} --json")

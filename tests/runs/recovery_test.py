@@ -57,7 +57,7 @@ class Nodes(runs.RunsTestCase):
         self.assertEqual(done.json()["anomaly"], "no-recovery")
         Message("never-recovers").assert_in(done.out)
         Message("never-recovers-story").assert_in(self.gyre("explain", status=0).out)
-        self.assertLess(max(op["time"] for op in self.history()), 10e9, "probes must stay out of the history")
+        self.assertEqual({op.get("recovery") for op in self.history() if op["time"] > 10e9}, {True})
         self.gyre("replay", "--strict", status=1)
         self.gyre("shrink", status=1)
         self.run_with("never-recovers", RESTART, "--recover-within", 0, status=0)
@@ -132,6 +132,19 @@ class Stacks(StackTestCase):
         self.project(STACK + HEALTH, {"app": APP, "faults": self.KILL})
         Message("never-healthy-again").assert_in(self.sh(self.TEST, status=1))
         self.sh(f"RECONNECT=1 {self.TEST} --doublecheck")
+
+    def test_an_exit_under_a_restart_policy_is_judged_by_its_recovery(self):
+        late = lines([{"at": "15s", "f": "kill", "nodes": ["db"], "for": "1s"}])
+        waits = "#!/bin/sh\n[ -e /tmp/stale ] && exit 1\nsleep 1; nc db 5000 -e sh -c 'cat >/dev/null'\n"
+        self.project(STACK + "    restart: always\n", {"faults": late})
+        for program, anomaly in ((waits + "exit 1", None), (waits + "touch /tmp/stale; exit 1", "no-recovery"), (waits + "kill -SEGV $$", "assertion"),
+                                 (waits + "echo AssertionError; exit 1", "assertion"), ("#!/bin/sh\nsleep 12; exit 1", "assertion")):
+            with self.subTest(program):
+                self.write("app", program, 0o755)
+                printed = self.sh(f"{self.TEST} --time-limit 20 --json", status=1 if anomaly else 0)
+                self.assertEqual(json.loads(printed.splitlines()[-1])["anomaly"], anomaly)
+                if anomaly is None:
+                    self.assertIn("Its restart policy restarts it", " ".join(printed.split()))
 
     def test_a_service_without_a_health_check_is_ready_after_a_restart(self):
         """The requests that start a container can arrive in any order."""

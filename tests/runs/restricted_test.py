@@ -9,6 +9,7 @@ import json
 import os
 import shutil
 import struct
+import subprocess
 import sys
 import unittest
 
@@ -105,6 +106,14 @@ class Restricted(runs.RunsTestCase):
         changing = self.changing_file()
         program = self.write("node", f'#!/bin/sh\nfor i in $(seq 20); do stat {changing} >&2; done\nexec {runs.built("cpp-echo")}\n', 0o755)
         self.assertIn("\n  determinism exact, digest ", self.without((), 0, [program], 65534).out)
+
+    @unittest.skipUnless(os.geteuid() == 0, "needs a file of another user")
+    def test_a_command_can_write_a_file_of_another_group(self):
+        os.chown(self.scratch, 4711, 4711)
+        os.chown(self.write("test.log", "one\n"), 4711, 4712)
+        done = subprocess.run([f"{runs.HERE}/../as-user", runs.GYRE, "run", "--seed", "1", "--", "sh", "-c", "echo two >>test.log && grep one test.log"],
+                              cwd=self.scratch, capture_output=True, text=True, check=False)
+        self.assertEqual((done.returncode, self.read("test.log")), (0, "one\n"), done.stdout + done.stderr)
 
     def test_ptrace(self):
         done = self.without(PTRACE, 254)

@@ -5,6 +5,7 @@ import base64
 import json
 import os
 import random
+import re
 import string
 import subprocess
 import unittest
@@ -20,7 +21,12 @@ while read -r path; do cat "$path" >&2; done <"$PLANTED"
 env >&2
 echo
 """
-TEST = READER + 'echo "error: broken"; exit 1\n'
+# It also prints each in part and encoded, and one of them in the line of its failure.
+TEST = READER + r"""values=$( (xargs cat <"$PLANTED"; env | grep -e ^V -e ^API_TOKEN | cut -d= -f2-) | grep -aoE '[A-Za-z]{12,}')
+show() { echo "$1 $(echo "$1" | cut -c3-12) $(printf %s "$1" | base64)"; }
+for value in $values; do show "$value"; done
+echo "error: broken $(show "$(echo "$values" | tail -n "${QUOTED:-1}" | head -n 1)")"; exit 1
+"""
 FORMS = (lambda secret: secret, lambda secret: json.dumps({"a": [secret]}), lambda secret: f"x = {secret}\r\n",
          lambda secret: f"\0\1{secret}\0", lambda secret: f"#!/bin/sh\n# {secret}\n", lambda secret: "\n" * 5000 + secret)
 SUFFIXES = ("", ".py", ".json", ".txt", ".so", ".sh", ".yaml", ".c")
@@ -44,7 +50,7 @@ class Sharing(runs.RunsTestCase):
 
     def track(self, name, text):
         self.write(f"shop/{name}", text, 0o755)
-        self.sh(f"git add {name}")
+        self.sh(f"git add {name} && git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m edit")
 
     def content(self, path):
         path = self.project / path
@@ -52,7 +58,11 @@ class Sharing(runs.RunsTestCase):
 
     def assert_lacks(self, path, secrets):
         content = self.content(path)
-        self.assertEqual([secret for secret in secrets if secret.encode() in content], [], path)
+        forms = [secret.encode() for secret in secrets]
+        forms += [part for form in forms if len(form) >= 12 for part in (form[2:12], base64.b64encode(form)[:12])]
+        # A failure's site has a "#" for each number.
+        forms += [re.sub(rb"\d+", b"#", form) for form in forms]
+        self.assertEqual([form for form in forms if form in content], [], path)
 
     def plant(self, seed):
         """Returns invented secrets that are in files and variables of random names, places and forms."""
@@ -76,6 +86,8 @@ class Sharing(runs.RunsTestCase):
             secrets.append(word(draw.randint(12, 40)))
             # The X keeps the name from ending like that of a secret, such as PW. The test would not get that variable.
             self.env["V" + word(7).upper() + "X_0"] = draw.choice(["{}", "https://example.invalid/{}", "a=1;b={}"]).format(secrets[-1])
+        secrets.append(word(20))
+        self.env |= {"API_TOKEN": secrets[-1], "QUOTED": str(seed * 9 % len(secrets) + 1)}
         self.track("planted", "".join(f"{path}\n" for path in paths))
         self.env["PLANTED"] = os.fspath(self.project / "planted")
         return secrets
@@ -85,8 +97,9 @@ class Sharing(runs.RunsTestCase):
         for seed in range(20 if runs.ALL else 2):
             with self.subTest(seed=seed):
                 secrets = self.plant(seed)
-                self.sh(f"gyre run --seed 1 -- ./test.sh; gyre pack store/latest {seed}.pack && gyre save store/latest {seed}.json")
-                self.assertEqual([secret for secret in secrets if secret.encode() not in self.content("store/latest/node-logs/test.log")], [])
+                self.sh(f"gyre run --seed 1 --env API_TOKEN -- ./test.sh; gyre pack store/latest {seed}.pack && "
+                        f"gyre save store/latest {seed}.json --nearby 0")
+                self.assertEqual([secret for secret in secrets if secret[2:12].encode() not in self.content("store/latest/node-logs/test.log")], [])
                 for name in f"{seed}.pack", f"{seed}.json":
                     self.assert_lacks(name, secrets)
                     self.assertIn("error: broken", self.sh(f"gyre replay {name}", status=1))
@@ -111,14 +124,15 @@ class Sharing(runs.RunsTestCase):
         secrets = self.plant(100)
         artifact = self.action()
         self.assertEqual([path.name for path in artifact], ["failure-1.html", "failure-1.pack", "gyre.xml"])
-        for path in artifact:
+        for path in *artifact, self.path("runner/STEP_SUMMARY"):
             self.assert_lacks(path, secrets)
 
     @runs.long
     def test_the_action_uploads_a_needed_file_only_on_request(self):
         self.track_cluster('#!/bin/sh\ngrep -q wanted settings || exit 0\necho "error: broken"; exit 1\n')
         self.write("shop/settings", "wanted\n")
-        self.assertEqual([path.name for path in self.action()], ["failure-1.html", "gyre.xml"])
+        self.assertEqual([path.name for path in self.action()], ["gyre.xml"])
+        self.assert_lacks(self.path("runner/STEP_SUMMARY"), ["broken"])
         self.assertIn("failure-1.pack", [path.name for path in self.action("all")])
 
     def test_each_line_of_an_input_of_the_action_counts(self):
@@ -154,10 +168,34 @@ class Sharing(runs.RunsTestCase):
         command = printed.partition("Reproduce it:")[2].splitlines()[0]
         self.assertNotIn("invented", command)
         self.assertIn("bad a 'invented-token-4711", self.sh(command, status=1))
-        self.assertIn("--include journal", self.sh("gyre pack store/latest a.pack", status=254))
+        self.sh("gyre pack store/latest quoted.pack")
+        self.assert_lacks("quoted.pack", ["invented"])
         self.sh("""gyre run --seed 1 -- false "$API_TOKEN"; gyre pack store/latest a.pack && gyre save store/latest a.json""")
         for name in "a.pack", "a.json", "store/latest/run.json":
             self.assert_lacks(name, ["invented"])
+
+    def test_a_failure_that_needs_a_secret_quotes_no_output(self):
+        self.env["API_TOKEN"] = "PlumOtterLantern7"
+        self.track("test.sh", '#!/bin/sh\ncase $API_TOKEN in P*) printf $API_TOKEN | base64; echo "error: a-$API_TOKEN"; exit 1; esac\n')
+        self.sh("gyre run --seed 1 --env API_TOKEN -- ./test.sh; gyre pack store/latest a.pack && gyre save store/latest a.json")
+        self.assertEqual(json.loads(self.content("store/latest/run.json"))["result"]["site"], "test.sh: error: a-***")
+        self.assertIn("command-failed (test.sh)", self.sh("gyre explain a.pack"))
+        for name in "a.pack", "a.json":
+            self.assert_lacks(name, [self.env["API_TOKEN"]])
+            self.assertIn('"still-fails"', self.sh(f"gyre replay {name} --json", status=1))
+
+    def test_only_the_committed_content_is_shareable(self):
+        self.sh("mkdir -p node_modules/app")
+        self.project /= "node_modules/app"
+        self.sh("""git init -q; echo placeholder >tracked; git add .; git -c user.name=a -c user.email=a@example.com commit -qm first
+                   git update-index --skip-worktree tracked; echo first-invented >tracked; echo other-invented >untracked
+                   gyre run --seed 1 -- sh -c 'cat tracked untracked >/dev/null; exit 1'; gyre pack store/latest a.pack""")
+        self.assert_lacks("a.pack", ["-invented"])
+
+    def test_a_fix_deletes_a_file(self):
+        self.track("old.sh", "exit 1\n")
+        self.sh("gyre run --seed 1 -- sh -c '! test -e old.sh || . ./old.sh'; gyre pack store/latest ../a.pack && git rm -q old.sh")
+        self.sh("gyre replay ../a.pack --project . --nearby 1")
 
     def test_a_tracked_file_that_looks_secret(self):
         key = base64.b64encode(b"an invented key for a test").decode()

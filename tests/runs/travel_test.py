@@ -38,7 +38,8 @@ class Travel(runs.RunsTestCase):
         self.write("ci/test.sh", test, 0o755)
         self.write("ci/data/expected", "42\n")
         self.write("ci/data/unread", "a file that the test does not read\n")
-        self.sh("cd ci && git init -q && git add . && gyre run --seed 1 -- ./test.sh", status=1)
+        self.sh("cd ci && git init -q && git add . && git -c user.name=a -c user.email=a@example.com commit -qm test && "
+                "gyre run --seed 1 -- ./test.sh", status=1)
 
 
 class MovedRuns(Travel):
@@ -65,7 +66,8 @@ class MovedRuns(Travel):
         self.sh(f"mkdir one two && cp /bin/dash one/shell && cp /bin/bash two/shell && cp {ROOT}/tests/travel/address_order.py .")
         self.write("node", f"#!/usr/bin/env shell\nexec {self.scratch}/address_order.py\n", 0o755)
         self.sh("PATH=$PWD/one:$PATH gyre test -w broadcast --bin ./node --node-count 1 --time-limit 1 --seed 1 && gyre save store/latest s.json")
-        self.assertIn("SCRATCH/two/shell", self.sh("PATH=$PWD/two:$PATH gyre replay s.json"))
+        self.assertIn("Reproduced", self.sh("PATH=$PWD/one:$PATH gyre replay s.json"))
+        self.assertIn("Changed since the run was recorded", self.sh("PATH=$PWD/two:$PATH gyre replay s.json"))
 
 
 class EditedRaces(Travel):

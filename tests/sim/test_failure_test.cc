@@ -209,13 +209,14 @@ TEST_CASE("a summary without a test that ran is detected") {
        {"Ran 0 tests in 0.000s\n\nOK", "Ran 2 tests in 0.1s\n\nOK (skipped=2)", "[  PASSED  ] 0 tests.",
         "  0 passing (1ms)", "testing: warning: no tests to run\nPASS\nok  \tshop\t0.1s [no tests to run]",
         "?   \tshop\t[no test files]", "=== 3 skipped in 0.01s ===", "Tests:       2 skipped, 2 total", "# pass 0",
-        "No tests were found!!!"}) {
+        "No tests were found!!!", "s\nRan 0 tests in 0.1s\n\nOK (skipped=1)", "2 examples, 0 failures, 2 pending",
+        "--- SKIP: TestA (0.00s)\nPASS"}) {
     CHECK_MESSAGE(ReportsNoTests(output), output);
   }
   for (const char* output :
-       {"", "Ran migrations in 3s", "3 files skipped in a row", "Ran 2 tests in 0.1s\n\nOK (skipped=1)",
-        "?   \tcmd\t[no test files]\nok  \tshop\t0.1s", "1 passed, 3 skipped in 0.01s",
-        "test result: ok. 1 passed; 0 failed\ntest result: ok. 0 passed; 0 failed"}) {
+       {"", "s.\nRan 1 test in 0.1s\n\nOK (skipped=1)", "Ran migrations in 3s", "3 files skipped in a row",
+        "Ran 2 tests in 0.1s\n\nOK (skipped=1)", "?   \tcmd\t[no test files]\nok  \tshop\t0.1s",
+        "1 passed, 3 skipped in 0.01s", "test result: ok. 1 passed; 0 failed\ntest result: ok. 0 passed; 0 failed"}) {
     CHECK_MESSAGE(!ReportsNoTests(output), output);
   }
 }

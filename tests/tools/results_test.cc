@@ -161,7 +161,7 @@ TEST_CASE("the summary names what to look at first") {
         R"("digest":"0123456789abcdeffedcba9876543210",)"
         R"("call_digest":"00000000000000000000000000000001","virtual_s":30.25,"wall_s":1.25,"operations":3,)"
         R"("messages":60,"packets":0,"store":null,"reason":"completed","leak":null,"doublecheck":null,"site":null,)"
-        R"("anomaly":"not-of-the-model",)"
+        R"("anomaly":"not-of-the-model","identity":{"witness":[{"f":"read","after_fault":false}]},)"
         R"("text":"Element 5"})");
   summary.coverage = {{{"init", "read"}}, {"loss"}};
   CHECK(SummaryFromJson(ToJsonWithCoverage(summary))->coverage == summary.coverage);

@@ -1,3 +1,4 @@
+#include "tools/store/seed_directory.h"
 #include "tools/store/seed_file.h"
 
 #include <doctest/doctest.h>
@@ -82,13 +83,12 @@ TEST_CASE("what is no seed file, in full text") {
   const std::string path = directory.path() + "/x.json";
   const std::string whole = ToText(Sample("/nowhere"), path);
   const auto with = [&](const char* from, const char* to) { return absl::StrReplaceAll(whole, {{from, to}}); };
-  const std::string expectation = "@seed-no-expect";
   const std::pair<std::string, std::string> rows[] = {
       {"{}", "@no-story"},
       {"[]", "@no-story-2"},
       {with("\"story\"", "\"tale\""), "@no-story-3"},
-      {with("\"expect\"", "\"expected\""), expectation},
-      {with("\"expect\": {\n    \"valid\": false", "\"expect\": {\n    \"valid\": 0"), expectation},
+      {with("\"expect\"", "\"expected\""), "@seed-no-expect"},
+      {with("\"expect\": {\n    \"valid\": false", "\"expect\": {\n    \"valid\": 0"), "@seed-bad-expect"},
       {with("\"format\": 2", "\"format\": 9"), "@format-reads-2"},
       {with("\"bin\"", "\"bun\""), "@config-run-lacks-bin"},
       {with("\"args\"", "\"arts\""), "@config-run-json-arts"},

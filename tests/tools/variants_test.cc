@@ -16,7 +16,7 @@ namespace gyre::variants_test {
 namespace {
 
 SavedFailure Measured(uint64_t failing, uint64_t variants) {
-  SavedFailure failure = {"lost", "", variants, std::vector<uint64_t>(failing)};
+  SavedFailure failure = {{"exit"}, variants, std::vector<uint64_t>(failing)};
   std::iota(failure.failing.begin(), failure.failing.end(), 1);
   return failure;
 }
@@ -37,10 +37,10 @@ RunConfig Cluster() {
 }
 
 TEST_CASE("rarer failures need more passes") {
-  CHECK(PassesNeeded(Measured(8, 8)) == 7);
-  CHECK(PassesNeeded(Measured(8, 16)) == 16);
-  CHECK(PassesNeeded(Measured(1, 48)) > 100);
-  CHECK(PassesNeeded(Measured(0, 48)) == std::nullopt);
+  CHECK(PassesNeeded(Measured(8, 8)) == 8);
+  CHECK(PassesNeeded(Measured(8, 16)) == 12);
+  CHECK(PassesNeeded(Measured(1, 48)) == 100);
+  CHECK(PassesNeeded(Measured(0, 48)) == 16);
 }
 
 TEST_CASE("a node takes over a part, with its faults and its clients") {
@@ -66,6 +66,7 @@ TEST_CASE("variants stay within the faults that the user asked for") {
   SUBCASE("faults by hand") {
     config.faults[0] = Kill("n0", "by-hand");
     may_move = false;
+    longest = Seconds(2);
   }
   SUBCASE("a user's test") {
     AddNode({.name = "test", .traits = node_kind::kClient}, &config.nodes);

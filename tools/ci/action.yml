@@ -20,7 +20,7 @@ inputs:
     description: The test's program or compose file. If set, a pull request fails only for failures that its base lacks.
     default: ''
   packs:
-    description: true uploads each pack that needs no untracked file or private variable. all uploads every pack, false none.
+    description: true uploads each pack that needs no uncommitted file or private variable. all uploads every pack, false none.
     default: 'true'
   archive:
     description: Path or URL of a release archive. The default is gyre on PATH, or the release of this action's version.

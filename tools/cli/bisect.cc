@@ -18,6 +18,7 @@
 #include "tools/explain/told_run.h"
 #include "tools/explain/words/outcome.h"
 #include "tools/search/bisector.h"
+#include "tools/search/pauses.h"
 #include "tools/store/recorded.h"
 #include "tools/store/store.h"
 
@@ -45,6 +46,7 @@ class BisectRun {
   ExitStatus RunAll() {
     const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
     if (!recorded.ok()) return Refuse(recorded.status());
+    has_failed_ = recorded->record.result.valid == Validity::kInvalid;
     const absl::StatusOr<RunConfig> runnable = WithSecrets(recorded->record.config);
     if (!runnable.ok()) return Refuse(runnable.status());
     const RunConfig& config = *runnable;
@@ -123,7 +125,8 @@ class BisectRun {
 
   ExitStatus Refuse(const absl::Status& why) const {
     console_.Complain(why);
-    return Interrupted() ? ExitStatus::kInterrupted : ExitStatus::kUsage;
+    if (Interrupted()) return ExitStatus::kInterrupted;
+    return has_failed_ && IsPassingRun(why) ? ExitStatus::kNotReproduced : ExitStatus::kUsage;
   }
 
   void PrintWhenVisible(const RunConfig& config, const Bisector& bisector) const {
@@ -222,6 +225,7 @@ class BisectRun {
 
   const CommandLine<BisectOptions>& line_;
   const Console& console_;
+  bool has_failed_ = false;  // when it was recorded
   StatusLine progress_{console_};
   bool is_decided_by_fault_ = false;
   bool uses_snapshots_ = !line_.options.snapshots.is_off;

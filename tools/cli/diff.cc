@@ -56,8 +56,12 @@ absl::StatusOr<Side> ReadSide(const std::string& directory) {
 // In what the configurations differ; lists by how long they are.
 std::string Configurations(const Side& a, const Side& b) {
   const bool same_rules = a.record.rules == b.record.rules;
-  const Json left = ConfigToJson(a.record.config);
-  const Json right = ConfigToJson(b.record.config);
+  const auto options_of = [](RunConfig config) {
+    config.found_by = {};
+    return ConfigToJson(config);
+  };
+  const Json left = options_of(a.record.config);
+  const Json right = options_of(b.record.config);
   std::string text;
   for (const auto& [name, value] : left.AsObject()) {
     const Json* other = right.Find(name);

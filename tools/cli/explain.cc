@@ -36,6 +36,17 @@ void PrintReportJson(const ToldRun& told, size_t failure, const std::string& dir
   console.PrintLines(Concat(report.Dump(), "\n"));
 }
 
+// Returns false unless the run is that of a pack that needs a secret, and the caller wants text.
+bool ExplainWithoutLogs(const std::string& directory, const ExplainOptions& options, const Console& console) {
+  const absl::StatusOr<RunRecord> record = ReadRecord(directory);
+  if (!record.ok() || record->config.pack.empty() || record->config.secrets.empty()) return false;
+  console.Print(
+      Concat("# ", EscapeForTerminal(record->result.text),
+             "\n\nThis pack has no logs, because its run needs a secret. For the report, run `gyre replay PACK "
+             "--store store`, and then `gyre explain`.\n"));
+  return !options.json && options.html.empty();
+}
+
 ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
   if (line.options.json && !line.options.html.empty()) {
     return Refuse(absl::InvalidArgumentError("Give --html or --json, not both."), console);
@@ -43,7 +54,8 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
   // A report outlives what store/latest is now.
   const std::string directory = BehindLink(line.positional[0]);
   const absl::StatusOr<std::unique_ptr<ToldRun>> told = TellRun(directory);
-  if (!told.ok()) return Refuse(told.status(), console);
+  if (!told.ok())
+    return ExplainWithoutLogs(directory, line.options, console) ? ExitStatus::kValid : Refuse(told.status(), console);
   const std::vector<Story>& stories = (*told)->stories;
   if (line.options.json && (stories.empty() || line.options.failure <= stories.size())) {
     PrintReportJson(**told, line.options.failure - 1, directory, console);

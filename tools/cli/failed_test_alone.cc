@@ -55,7 +55,8 @@ std::optional<RunConfig> WithOnlyTest(const RunConfig& command, std::string_view
   // A new version of the runner may read the filter differently.
   RunConfig alone = WithTestCommand(command, single);
   const ListingRun run = RunAndListTests(alone);
-  return run.ran_no_test || run.tests.ran.empty() ? std::nullopt : std::optional(std::move(alone));
+  const bool works = !run.ran_no_test && (run.passes || !run.tests.ran.empty());
+  return works ? std::optional(std::move(alone)) : std::nullopt;
 }
 
 bool NeedsPauses(const absl::StatusOr<StoredCause>& found) {
@@ -134,9 +135,8 @@ class TestAloneSearch {
 
 }  // namespace
 
-absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const RunConfig& failing,
-                                             const RunSummary& run, const WhyLateRequest& request,
-                                             const Console& console) {
+absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const RunConfig& failing, const RunSummary& run,
+                                             const WhyLateRequest& request, const Console& console) {
   const FailedTests& failed = run.failed_tests;
   // A run that hangs or crashes after a failed test has a failure that is not that test's.
   const bool is_of_test = !request.test.empty() || (!failed.names.empty() && run.failure.anomaly == "command-failed");

@@ -8,8 +8,7 @@ namespace gyre {
 
 // Like FindWhyLate(failing), within the same time budget. The cause may be that of a run in which the same test fails
 // alone. `failing` is the `command` with a seed, and `failure` is its result. The digest is that of `failing`.
-absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const RunConfig& failing,
-                                             const RunSummary& run, const WhyLateRequest& request,
-                                             const Console& console);
+absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const RunConfig& failing, const RunSummary& run,
+                                             const WhyLateRequest& request, const Console& console);
 
 }  // namespace gyre

@@ -205,7 +205,8 @@ absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWord
 
 bool HasDefaultTest() { return DefaultTest().has_value(); }
 
-std::string PrepareCommandOfDefaultTest() {
+absl::StatusOr<std::string> PrepareCommandOfDefaultTest() {
+  if (const auto tests = ReadNamedTests(); !tests.ok() && Exists(kTestFile)) return tests.status();
   const NamedTest test = DefaultTest().value_or(NamedTest());
   const auto setting = std::ranges::find(test.settings, "prepare", &TestSetting::key);
   return setting == test.settings.end() ? "" : setting->values.back();
@@ -218,17 +219,18 @@ absl::Status RunPrepareCommand(const std::string& command) {
 }
 
 Words WordsOfTest(const Words& words, const std::vector<std::string>& dropped) {
-  const OptionSpecs of_sweep = SpecsOf("sweep");
   const OptionSpecs of_test = SpecsOf("test");
+  OptionSpecs of_both = SpecsOf("sweep");
+  of_both.insert(of_test.begin(), of_test.end());
   Words kept;
   auto word = words.begin();
   while (word != words.end() && *word != "--") {
     const bool is_long = word->starts_with("--");
     const std::string option = word->substr(0, is_long ? word->find('=') : 2);
-    const auto spec = std::ranges::find_if(of_sweep, [&](const auto& each) {
+    const auto spec = std::ranges::find_if(of_both, [&](const auto& each) {
       return option == (is_long ? Concat("--", each.first) : std::string{'-', each.second.letter});
     });
-    const bool is_known = spec != of_sweep.end();
+    const bool is_known = spec != of_both.end();
     const bool takes_next = is_known && spec->second.takes != nullptr && option == *word && word + 1 != words.end();
     const auto next = word + (takes_next ? 2 : 1);
     if (!is_known || (of_test.contains(spec->first) && std::ranges::count(dropped, spec->first) == 0)) {
@@ -238,6 +240,27 @@ Words WordsOfTest(const Words& words, const std::vector<std::string>& dropped) {
   }
   kept.insert(kept.end(), word, words.end());
   return kept;
+}
+
+Words WithoutFaultOptions(const Words& words) {
+  return WordsOfTest(words, {"faults", "longest-outage", "nemesis", "p-duplicate", "p-loss", "reorder", "repeat-client",
+                             "seeds-per-start", "upgrade-from"});
+}
+
+FoundBy FoundByOf(std::string_view command, const OtherWords& words) {
+  FoundBy by;
+  std::error_code ignored;
+  by.directory = std::filesystem::current_path(ignored);
+  by.words = words.typed;
+  if (AsksForNamedTest(words)) by.test = words.positional.empty() ? kDefaultTest : words.positional[0];
+  if (!words.positional.empty()) by.words = WithoutTestName(by.words, by.test, SpecsOf(command));
+  std::vector<std::string> dropped = {"ci", "coverage", "doublecheck", "json", "junit", "seed", "store"};
+  const OptionSpecs of_sweep = SpecsOf("sweep");
+  for (const auto& [name, spec] : SpecsOf("test")) {
+    if (!of_sweep.contains(name)) dropped.push_back(name);
+  }
+  by.words = WordsOfTest(by.words, dropped);
+  return by;
 }
 
 ExitStatus ListNamedTests(std::string_view command, const Console& console) {

@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "tools/cli/command.h"
+#include "tools/run/config.h"
 
 namespace gyre {
 
@@ -25,14 +26,19 @@ absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWord
 // Whether gyre.toml is valid, and has the test that runs if none is named.
 bool HasDefaultTest();
 
-// The --prepare command of that test, or the empty text.
-std::string PrepareCommandOfDefaultTest();
+// The --prepare command of that test, or the empty text. A gyre.toml that cannot be read is an error.
+absl::StatusOr<std::string> PrepareCommandOfDefaultTest();
 // Does nothing if `command` is empty.
 absl::Status RunPrepareCommand(const std::string& command);
 
 // The words of a sweep without the options that `gyre test` lacks, and without the options in `dropped`.
 // REQUIRES: `words` name no test.
 Words WordsOfTest(const Words& words, const std::vector<std::string>& dropped);
+
+Words WithoutFaultOptions(const Words& words);
+
+// REQUIRES: TakeNamedTest has not changed `words` yet.
+FoundBy FoundByOf(std::string_view command, const OtherWords& words);
 
 // Prints each test with the options that it has for this command.
 ExitStatus ListNamedTests(std::string_view command, const Console& console);

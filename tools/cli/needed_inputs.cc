@@ -1,10 +1,12 @@
 #include "tools/cli/needed_inputs.h"
 
+#include <algorithm>
 #include <chrono>
 #include <numeric>
 #include <optional>
 #include <utility>
 
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/progress.h"
@@ -13,17 +15,44 @@
 namespace gyre {
 namespace {
 
-constexpr std::chrono::seconds kSearchBudget(600);
+// A blank repeats one byte. Its usual encodings repeat up to four characters, and its hash is masked as a number.
+bool LooksBlank(std::string_view word) {
+  for (size_t period = 1; period <= 4; ++period) {
+    const size_t length = std::max<size_t>(period, 2);
+    for (size_t at = 0; at + period + length <= word.size(); ++at) {
+      if (word.substr(at, length) == word.substr(at + period, length)) return true;
+    }
+  }
+  return word.find_first_not_of('x') == std::string_view::npos;
+}
 
-bool IsSameOutcome(const RunSummary& recorded, const RunSummary& run) {
-  return run.digest == recorded.digest || (recorded.valid == Validity::kInvalid && MatchOf(recorded.failure, run) == FailureMatch::kSame);
+// A failure that only quotes a private value does not need it. With blanks, its message lacks words but has no new
+// ones.
+bool QuotesBlanks(const std::string& recorded, const std::string& blanked) {
+  size_t at = 0;
+  for (const absl::string_view word : absl::StrSplit(blanked, absl::ByAnyChar(" \"#&'(),./:;=?@[]{}"))) {
+    const size_t found = LooksBlank(ToStd(word)) ? at : recorded.find(ToStd(word), at);
+    if (found == std::string::npos) return false;
+    at = found + (LooksBlank(ToStd(word)) ? 0 : word.size());
+  }
+  return at > 0;
+}
+
+bool IsSameOutcome(const RunSummary& recorded, RunSummary run) {
+  if (run.digest == recorded.digest && run.valid == recorded.valid) return true;
+  for (const auto text : {&Failure::message, &Failure::test}) {
+    const bool may_quote = text == &Failure::message || run.failure.test.ends_with(']');
+    if (may_quote && QuotesBlanks(recorded.failure.*text, run.failure.*text))
+      run.failure.*text = recorded.failure.*text;
+  }
+  return recorded.valid == Validity::kInvalid && MatchOf(recorded.failure, run) == FailureMatch::kSame;
 }
 
 }  // namespace
 
 absl::StatusOr<NeededInputs> FindNeededInputs(size_t count, const RunSummary& recorded, ReplayWithInputs replay,
-                                              const Console& console) {
-  const auto deadline = std::chrono::steady_clock::now() + kSearchBudget;
+                                              const Console& console, std::chrono::seconds budget) {
+  const auto deadline = std::chrono::steady_clock::now() + budget;
   std::optional<NeededInputs> best;
   std::string problem = "The replay has another result.";
   const auto reproduces = [&](const Remaining& real) {
@@ -54,7 +83,7 @@ absl::StatusOr<NeededInputs> FindNeededInputs(size_t count, const RunSummary& re
   });
   if (!is_late) return *std::move(best);
   return absl::DeadlineExceededError(Concat("The run reads ", count, " files and variables that are not known to be ",
-                                            "shareable, and ", kSearchBudget.count(),
+                                            "shareable, and ", budget.count(),
                                             " s were not enough to find the ones that it needs."));
 }
 
@@ -72,7 +101,7 @@ std::vector<std::string> KeepNeeded(const std::vector<PrivateVariable>& variable
   std::vector<std::string> stored;
   for (size_t i = 0; i < variables.size(); ++i) {
     const PrivateVariable& variable = variables[i];
-    if (!is_needed[i]) continue;
+    if (!is_needed[i] || variable.is_secret) continue;
     if (HoldsCredential(variable)) {
       config->secrets.push_back(MakeSecret(variable.name, variable.value, variable.file));
     } else {
@@ -80,6 +109,14 @@ std::vector<std::string> KeepNeeded(const std::vector<PrivateVariable>& variable
     }
   }
   return stored;
+}
+
+void RemoveOutput(RunSummary* summary) {
+  summary->leak = summary->leak.empty() ? "" : "withheld";
+  if (summary->docker.has_value()) summary->docker->notes.clear();
+  if (summary->failure.anomaly.empty()) return;
+  summary->failure = WithoutOutput(std::move(summary->failure));
+  summary->text = NameOf(summary->failure);
 }
 
 }  // namespace gyre

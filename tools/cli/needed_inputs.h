@@ -2,6 +2,7 @@
 // `gyre save` share only those. One thread.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <vector>
 
@@ -25,7 +26,8 @@ struct NeededInputs {
 // if no input is needed. The error is "aborted" if the run differs even with all inputs, and "deadline exceeded" if the
 // search runs out of time.
 absl::StatusOr<NeededInputs> FindNeededInputs(size_t count, const RunSummary& recorded, ReplayWithInputs replay,
-                                              const Console& console);
+                                              const Console& console,
+                                              std::chrono::seconds budget = std::chrono::minutes(10));
 
 // The variables whose element of `is_real` is false. `is_real` may have more elements.
 std::vector<PrivateVariable> BlankOnes(const std::vector<PrivateVariable>& variables, const std::vector<bool>& is_real);
@@ -35,7 +37,10 @@ std::vector<PrivateVariable> BlankOnes(const std::vector<PrivateVariable>& varia
 std::vector<std::string> KeepNeeded(const std::vector<PrivateVariable>& variables, const std::vector<bool>& is_needed,
                                     RunConfig* config);
 
-// Starts the list of the needed inputs. tools/ci/run-action looks for it.
+// Leaves only the test and the kind of failure.
+void RemoveOutput(RunSummary* summary);
+
+// Starts the list of the needed inputs.
 inline constexpr char kNeededHeading[] = "Not known to be shareable, but stored because the run needs them:\n";
 
 }  // namespace gyre

@@ -22,6 +22,7 @@
 #include "tools/run/upgrade.h"
 #include "tools/search/cause/cause.h"
 #include "tools/store/recorded.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {
@@ -33,6 +34,7 @@ struct PackOptions {
                                              .help = "Pack this file or directory as it is (repeatable)",
                                              .form = ListForm::kRepeated});
   bool list = Option(&list, false, {.name = "list", .help = "List all of your files, and not only the first 40"});
+  bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
 };
 
 class Packer {
@@ -53,7 +55,7 @@ class Packer {
     if (status.ok()) status = Write(partial->path() + "/blank");
     if (status.ok()) status = FindNeeded(partial->path() + "/blank", recorded->store);
     if (status.ok()) status = Write(archive);
-    if (status.ok() && rename(archive.c_str(), path.c_str()) != 0) status = FileError("write", path, errno);
+    if (status.ok()) status = RenameToNewFile(archive, path);
     if (status.ok()) PrintContents(path);
     return status;
   }
@@ -85,6 +87,7 @@ class Packer {
     record_.config.relocation.group = record_.origin->group;
     if (recorded.record.origin.has_value()) record_.origin = recorded.record.origin;
     if (config->pack.empty()) variables_ = PrivateVariablesOf(record_.config, record_.origin->project);
+    AddSecretVariables(record_.config, &variables_);
     const ScopedPackRoot root(config->pack);
     parts_.files = CollectContents(record_, recorder.Finish(), options_.include);
     return AddImages(*config);
@@ -122,7 +125,7 @@ class Packer {
       return absl::FailedPreconditionError(
           absl::IsAborted(found.status())
               ? Concat("The pack does not reproduce the run, so it was not written. ", found.status().message())
-              : Concat(found.status().message(), " Add them to git, or name their directories with --include."));
+              : Concat(found.status().message(), " Commit them, or name their directories with --include."));
     }
     for (size_t i = 0; i < files.size(); ++i) {
       PackedFile& file = parts_.files[files[i]];
@@ -145,15 +148,24 @@ class Packer {
     needed_variables_ = KeepNeeded(variables_, found->is_needed, &run.config);
     variables_ = BlankOnes(variables_, found->is_needed);
     record_ = std::move(run);
+    // No mask finds an encoded secret, or a part of one.
+    has_output_ = record_.config.secrets.empty() || std::ranges::count(options_.include, kJournalFile) > 0;
+    if (!has_output_) {
+      RemoveOutput(&record_.result);
+      return absl::OkStatus();
+    }
+    bool has_same_logs = !is_other_run_ && !stored_run.empty();
     std::error_code error;
     for (const auto& entry : std::filesystem::recursive_directory_iterator(directory + "/", error)) {
       if (!entry.is_regular_file(error)) continue;
       const std::string name = entry.path().lexically_relative(directory);
       if (absl::Status status = AddRunFile(directory, name, &found->run.masker); !status.ok()) return status;
+      if (name.ends_with(".log") && ReadFile(Concat(stored_run, "/", name)).value_or("") != parts_.run[name])
+        has_same_logs = false;
     }
-    // These are the results of `gyre bisect`.
+    // These are the results of `gyre bisect`, which may quote the logs of the recorded run.
     for (const char* name : {kCauseFile, kPausesFile}) {
-      if (is_other_run_ || stored_run.empty() || !Exists(Concat(stored_run, "/", name))) continue;
+      if (!has_same_logs || !Exists(Concat(stored_run, "/", name))) continue;
       if (absl::Status status = AddRunFile(stored_run, name, &found->run.masker); !status.ok()) return status;
     }
     return absl::OkStatus();
@@ -251,7 +263,17 @@ class Packer {
                           ".\n"));
     for (const Secret& secret : record_.config.secrets) {
       console_.Print(Concat("A replay needs ", EscapeForTerminal(secret.name), " in its environment.\n"));
+      needed.push_back(Concat("$", secret.name));
     }
+    if (!has_output_)
+      console_.Print("The pack has no logs, because they may quote a secret. To add them: --include journal\n");
+    if (!options_.json) return;
+    const Json json = Json::ObjectOf({{"shareable", needed.empty()},
+                                      {"stores_private", needed.size() > record_.config.secrets.size()},
+                                      {"needed", Json::Array(needed.begin(), needed.end())},
+                                      {"digest", record_.result.digest},
+                                      {"failure", NameOf(WithoutOutput(record_.result.failure))}});
+    console_.PrintLines(Concat(json.Dump(), "\n"));
   }
 
   const PackOptions& options_;
@@ -262,6 +284,7 @@ class Packer {
   std::vector<PrivateVariable> variables_;  // after FindNeeded, only the blank ones
   std::vector<std::string> needed_variables_;
   uint64_t replays_ = 0;
+  bool has_output_ = true;
   bool is_other_run_ = false;
   bool has_same_calls_ = false;
 };
@@ -279,7 +302,7 @@ const Subcommand<PackOptions> kPackCommand(
      .summary = "Pack a run with all its files, to replay it on any machine",
      .about = "Writes the stored run in DIR, or a seed file, to FILE with every program, library, image and file that "
               "it read. replay, explain, serve, debug, shrink and bisect open FILE on a machine that has only gyre. "
-              "Files that git does not track and unusual environment variables are replaced by blanks, unless a replay "
+              "Uncommitted files, secrets and unusual environment variables are replaced by blanks, unless a replay "
               "shows that the failure needs them. "
               "Replaying a pack runs its programs, so open only packs that you trust.",
      .example = "gyre pack store/latest failure.pack",

@@ -13,9 +13,9 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/look_in.h"
-#include "tools/cli/named_tests.h"
+#include "tools/cli/replay_judge.h"
 #include "tools/cli/replay_seeds.h"
-#include "tools/cli/replay_variants.h"
+#include "tools/cli/saved_test.h"
 #include "tools/cli/stored_run.h"
 #include "tools/explain/replay_judgement.h"
 #include "tools/explain/results.h"
@@ -26,6 +26,7 @@
 #include "tools/resolve/stack.h"
 #include "tools/run/run_files.h"
 #include "tools/store/recorded.h"
+#include "tools/store/seed_directory.h"
 #include "tools/store/store.h"
 #include "tools/trace/pcap.h"
 
@@ -67,7 +68,7 @@ struct ReplayOptions {
   bool strict = Option(&strict, false, {.name = "strict", .help = "Fail if the system calls differ"});
   std::optional<uint64_t> nearby = Option(&nearby, {}, {.name = "nearby",
                                                         .takes = "N",
-                                                        .help = "Variants to try if a saved failure now passes",
+                                                        .help = "Variants and fresh seeds to try after a change",
                                                         .max = 100'000});
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
   std::string project = Option(&project, "", {.name = "project",
@@ -86,16 +87,21 @@ absl::Status CheckProgram(const Program& program) {
                                     " runs the program with the interpreter that is installed now."));
 }
 
+// For --bisect, the recorded containers say nothing about the commit that is checked out.
+StackOfReplay StackOf(const ReplayOptions& flags) { return {flags.images, flags.as_recorded, flags.bisect}; }
+
 // The run to do: the recorded one with what the command line changes.
 absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<ReplayOptions>& line,
                                   const Console& console) {
   const ReplayOptions& flags = line.options;
-  // For --bisect, the recorded containers say nothing about the commit that is checked out.
-  const StackOfReplay stack = {flags.images, flags.as_recorded, flags.bisect};
+  const StackOfReplay stack = StackOf(flags);
   const bool replaces_program = !flags.bin.empty() || line.has_program_arguments;
   if (absl::Status status = CheckReplayOptions(recorded.config, stack, replaces_program); !status.ok()) return status;
   std::vector<std::string> fallbacks;
   absl::StatusOr<RunConfig> current = ConfigOfReplay(recorded.config, stack, &fallbacks);
+  const bool follows_test =
+      IsSeedFile(line.positional[0]) && flags.bin.empty() && !flags.as_recorded && fallbacks.empty();
+  if (current.ok() && follows_test) current = WithCurrentTest(*std::move(current));
   if (!current.ok()) return current;
   for (const std::string& note : fallbacks) console.Complain(note);
   RunConfig config = *std::move(current);
@@ -168,13 +174,10 @@ absl::Status CopyNodeFiles(const std::string& directory, const std::string& to) 
 }
 
 // Returns the exit status for `git bisect run`: 125 if the replay has no verdict, or has another failure.
-ExitStatus ForBisect(ExitStatus status, const Recorded& recorded, const StoredRun& run) {
-  if (run.result.simulation.reason == EndReason::kSetupFailed) return ExitStatus::kSkip;
-  if (status == ExitStatus::kInvalid && recorded.failure && !GateOf(*recorded.failure).IsIn(run.record.result)) {
-    return ExitStatus::kSkip;
-  }
-  const bool nothing = status == ExitStatus::kUnknown || status == ExitStatus::kNotReproduced;
-  return nothing ? ExitStatus::kSkip : status;
+ExitStatus ForBisect(ExitStatus status, ReplayAnswer answer, const StoredRun& run) {
+  const bool is_open = answer == ReplayAnswer::kFailsDifferently || answer == ReplayAnswer::kNotExercised ||
+                       status == ExitStatus::kNotReproduced || run.result.simulation.reason == EndReason::kSetupFailed;
+  return is_open ? ExitStatus::kSkip : status;
 }
 
 class Replay {
@@ -220,7 +223,8 @@ class Replay {
     std::optional<absl::StatusOr<StoreEntry>> entry;
     if (!flags_.store.empty()) entry.emplace(StoreEntry::Create(flags_.store, config.workload));
     // No options repeat a variant, so one that fails is stored if that is possible.
-    if (!entry.has_value() && variant_ != nullptr && !variant_->passes && !overlay_.has_value()) {
+    if (!entry.has_value() && variant_ != nullptr && variant_->summary.valid != Validity::kValid &&
+        !overlay_.has_value()) {
       entry.emplace(StoreEntry::Create(DefaultStore(), config.workload));
       if (!entry->ok()) entry.reset();
     }
@@ -248,23 +252,23 @@ class Replay {
   }
 
   bool FindsDecidingVariant(const Recorded& recorded, const RunConfig& config, const StoredRun& run) {
-    if (search_.has_value() || !flags_.override_file.empty()) return false;
+    if (variant_ != nullptr) return false;
     const ReplayJudgement judgement = JudgeReplay(recorded.record, "", run.record, "", false);
-    const ReplayOutcome outcome = OutcomeOfReplay(recorded, run, judgement);
-    // Outside git bisect, another failure is an answer.
-    if (outcome == ReplayOutcome::kDecided || (run.status == ExitStatus::kInvalid && !flags_.bisect)) return false;
+    const ReplayOutcome outcome =
+        flags_.override_file.empty() ? OutcomeOfReplay(recorded, run, judgement) : ReplayOutcome::kDecided;
     const bool is_inspected = flags_.look.is_given() || !flags_.strace.empty() || !flags_.keep_files.empty();
     replayed_ = config;
-    search_ = RunVariantsOfReplay(recorded, config,
-                                  {flags_.pool, is_inspected ? 0 : flags_.nearby, run.result.wall_seconds}, console_);
+    ReplayJudge judge({flags_.pool, is_inspected ? 0 : flags_.nearby, StackOf(flags_), flags_.bisect}, &console_);
+    verdict_ = judge.Judge(recorded, config, run.record.result, outcome);
+    if (!verdict_.search.has_value()) return false;
     missed_ = DescribeMissedPauses(PausesMissedBy(recorded.record, run.record, run.result.unmatched_overrides));
-    variant_ = Interrupted() ? nullptr : DecidingVariant(*search_, outcome, flags_.bisect);
-    if (variant_ == nullptr) return false;
+    if (!verdict_.deciding.has_value()) return false;
+    variant_ = &*verdict_.deciding;
     const char* const saved_run = outcome == ReplayOutcome::kPasses          ? "passes"
                                   : outcome == ReplayOutcome::kChecksNothing ? "checks nothing now"
                                                                              : "has another problem";
-    const std::string next = variant_->number == 0 ? "A run with a moved pause" : Concat("Variant ", variant_->number);
-    console_.Print(Concat("\n", std::exchange(missed_, ""), "The saved run ", saved_run, ". ", next, " follows.\n\n"));
+    console_.Print(
+        Concat("\n", std::exchange(missed_, ""), "The saved run ", saved_run, ". This is ", variant_->name, ":\n\n"));
     return true;
   }
 
@@ -349,15 +353,16 @@ class Replay {
     const std::string again = told_by_options || forced || !run.record.result.store.empty() ? "" : AgainCommand();
     console_.Print(FormatResults(config, run.result, run.record.result, run.comparison, console_.colour,
                                  {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand(), run.picture}));
-    if (!search_.has_value()) console_.Print(Unmatched(run.result));
+    if (!verdict_.search.has_value()) console_.Print(Unmatched(run.result));
     if (run.status == ExitStatus::kInterrupted) return run.status;
     const ReplayJudgement judgement =
         JudgeReplay(recorded.record, recorded.store, run.record, directory, forced || variant_ != nullptr);
     console_.Print(judgement.text);
-    const Json variants = ReportVariants(recorded, run);
+    const std::string failing = ReportSearch(recorded, run);
+    const RunSummary result = verdict_.Applied(run.record.result);
     if (Interrupted()) return ExitStatus::kInterrupted;
     if (recorded.expect.has_value()) {
-      const SeedExpectation got = ExpectationOf(run.record.result);
+      const SeedExpectation got = ExpectationOf(result);
       const bool looks_fixed = !forced && LooksFixed(judgement.reproduction, *recorded.expect, got);
       const bool must_hold = !looks_fixed && MustHold(*recorded.expect, recorded.record);
       const std::string_view otherwise = must_hold ? "NOT AS EXPECTED: should be " : "Formerly: ";
@@ -365,30 +370,29 @@ class Replay {
                             ToString(*recorded.expect), ".\n", looks_fixed ? kFixedSeedHint : ""));
     }
     const bool failed = judgement.reproduction == Reproduction::kNotReproduced ||
+                        (variant_ != nullptr && variant_->summary.valid != run.result.valid) ||
                         (judgement.reproduction == Reproduction::kOtherCalls && flags_.strict);
-    ExitStatus status = failed ? ExitStatus::kNotReproduced : run.status;
-    if (flags_.bisect) status = ForBisect(status, recorded, run);
+    ExitStatus status = failed ? ExitStatus::kNotReproduced : StatusOf(result);
+    if (flags_.bisect) status = ForBisect(status, verdict_.answer, run);
     if (flags_.json) {
-      Json json = ToJson(run.record.result);
+      Json json = ToJson(result);
       json.Set("status", static_cast<int>(status));
-      json.Set("variants", variants);
+      verdict_.AddTo(recorded, replayed_, failing, &json);
       console_.PrintLines(Concat(json.Dump(), "\n"));
     }
     return status;
   }
 
-  // Returns the same facts as JSON, or null if no variants were called for.
-  Json ReportVariants(const Recorded& recorded, const StoredRun& run) const {
-    if (recorded.failure.has_value()) console_.Print(DescribeOtherFailure(*recorded.failure, run.record.result));
-    if (!search_.has_value() || Interrupted()) return {};
-    std::string store = variant_ == nullptr || variant_->passes ? "" : run.record.result.store;
-    console_.Print(Concat(missed_, HeadlineOf(*search_, *recorded.failure), "\n"));
-    if (run.status != ExitStatus::kInvalid && search_->different.has_value() && !overlay_.has_value()) {
-      store = StoreVariant(search_->different->config);
-      if (!store.empty()) console_.Print(Concat("That run: ", ProgramName(), " explain ", ShellWord(store), "\n"));
-    }
-    if (run.status == ExitStatus::kValid) console_.Print(EvidenceOf(*search_, recorded, replayed_));
-    return ToJson(*search_, *recorded.failure, replayed_, store);
+  // Returns the directory of a run of the search that fails, or an empty string.
+  std::string ReportSearch(const Recorded& recorded, const StoredRun& run) const {
+    if (!recorded.failure.has_value()) return "";
+    const std::optional<VariantSearch>& search = verdict_.search;
+    const bool is_shown = run.status == ExitStatus::kInvalid;
+    const std::string other =
+        search && search->different && !is_shown && !overlay_ ? StoreVariant(search->different->config) : "";
+    console_.Print(Concat(DescribeOtherFailure(*recorded.failure, run.record.result), missed_,
+                          verdict_.Text(*recorded.failure, replayed_, other)));
+    return is_shown && variant_ != nullptr ? run.record.result.store : other;
   }
 
   const CommandLine<ReplayOptions>& line_;
@@ -399,10 +403,10 @@ class Replay {
   Payloads payloads_{kMaxPcapBytes};
   LookIn look_{&flags_.look, &console_, flags_.keep_files.empty() && flags_.pcap.empty()};
   std::optional<OwnedDirectory> overlay_;  // of a pack with new files
-  std::optional<VariantSearch> search_;
+  ReplayVerdict verdict_;
   RunConfig replayed_;                   // before the search
   std::string missed_;                   // lines about saved pauses
-  const VariantRun* variant_ = nullptr;  // of search_; it has taken the place of the replay
+  const VariantRun* variant_ = nullptr;  // of verdict_; it has taken the place of the replay
   bool is_latest_ = false;  // the new run, of the store that it was written to
 };
 
@@ -419,8 +423,8 @@ ExitStatus ReplayAll(CommandLine<ReplayOptions>& line, const Console& console) {
                              "give one file to use other options.")),
                   console);
   }
-  return ReplaySeeds(line.positional[0], {options.pool, options.strict, {options.images}, options.nearby, options.json},
-                     console);
+  return ReplaySeeds(line.positional[0],
+                     {{options.pool, options.nearby, {options.images}}, options.strict, options.json}, console);
 }
 
 ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& console) {
@@ -428,7 +432,8 @@ ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& conso
   const bool is_many = IsDirectory(place) && !HasRunRecord(place);
   // A regression test must not run an outdated build.
   if ((is_many || IsSeedFile(place)) && line.options.bin.empty()) {
-    if (const absl::Status status = RunPrepareCommand(PrepareCommandOfDefaultTest()); !status.ok()) {
+    const Words paths = is_many ? SeedFilesIn(place).value_or(Words()) : Words{place};
+    if (const absl::Status status = PrepareSeedFiles(paths); !status.ok()) {
       console.Complain(status);
       return line.options.bisect ? ExitStatus::kSkip : ExitStatus::kUsage;
     }
@@ -441,14 +446,16 @@ const Subcommand<ReplayOptions> kReplayCommand(
     {.name = "replay",
      .words = "[DIR|FILE] [options] [-- ARGS]",
      .summary = "Rerun a stored run, seed file or pack, and check that it matches",
-     .about = "Replays the stored run in DIR (default: store/latest) or the seed file or pack FILE, and compares the "
-              "replay with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), "
-              "otherwise with 3. "
-              "If the program or gyre's rules have changed, only the verdict counts. If a saved failure then passes, "
-              "gyre looks for it in variants of the run, and says how strong the pass is. "
-              "Given a directory of seed files, gyre replays them all, and exits with 0 if each has its expected "
-              "verdict, otherwise with 4. Arguments after -- replace the program's arguments. A Compose run uses the "
-              "current services, images and mounted files.",
+     .about =
+         "Replays the stored run in DIR (default: store/latest) or the seed file or pack FILE, and compares the "
+         "replay with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), "
+         "otherwise with 3. "
+         "If the program or gyre's rules have changed, only the verdict counts. If a saved failure then passes, "
+         "gyre looks for it in variants of the run and in fresh seeds. It exits with 2 if the operations or the test "
+         "that showed the failure no longer run. "
+         "Given a directory of seed files, gyre replays them all, and exits with 0 if each has its expected "
+         "verdict, otherwise with 4. Arguments after -- replace the program's arguments. A Compose run uses the "
+         "current services, images and mounted files.",
      .example = "gyre replay\ngyre replay seeds/\n"
                 "git bisect run gyre replay --bisect seeds/lost.json --bin ./node",
      .takes_run = true,

@@ -11,12 +11,14 @@
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
-#include "tools/cli/replay_variants.h"
+#include "tools/cli/replay_judge.h"
+#include "tools/cli/saved_test.h"
 #include "tools/cli/stored_run.h"
 #include "tools/explain/command_hints.h"
 #include "tools/explain/replay_judgement.h"
 #include "tools/explain/variant_text.h"
 #include "tools/run/worker_pool.h"
+#include "tools/store/seed_directory.h"
 #include "tools/store/seed_file.h"
 
 namespace gyre {
@@ -35,7 +37,7 @@ struct SeedOutcome {
   bool fixed = false;     // another program than the recorded one is valid where that was not
   bool outdated = false;  // it does not fail as expected, and need not, since gyre's rules have changed
   bool is_weak = false;
-  Json variants = {};
+  Json judged = Json::ObjectOf({{"variants", Json()}});
 };
 
 std::string ChangedNames(const std::vector<std::string>& changed) {
@@ -78,6 +80,7 @@ absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay
   if (!recorded.ok()) return recorded.status();
   std::vector<std::string> notes;
   absl::StatusOr<RunConfig> config = ConfigOfReplay(recorded->record.config, stack, &notes);
+  if (config.ok() && notes.empty()) config = WithCurrentTest(*std::move(config));
   if (!config.ok()) return config.status();
   for (const Program* program : ProgramsOf(*config)) {
     if (Exists(program->bin)) continue;
@@ -87,7 +90,7 @@ absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay
 }
 
 SeedOutcome Replayed(const std::string& path, int core, const ReplaySeedsOptions& given) {
-  const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, given.stack);
+  const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, given.judge.stack);
   if (!seed.ok()) return {.text = std::string(seed.status().message())};
   StoredRunOptions options;
   options.surroundings.core = core;
@@ -121,39 +124,31 @@ SeedOutcome Receive(const std::string& line) {
           static_cast<ReplayOutcome>(json->Find("replay")->AsInt()), *SummaryFromJson(*json->Find("result"))};
 }
 
-bool NeedsVariants(const SeedOutcome& outcome) {
-  return outcome.replay != ReplayOutcome::kDecided && outcome.result.valid != Validity::kInvalid;
-}
-
-// Returns the lines about them.
-std::string TryVariants(const OpenedSeed& seed, const ReplaySeedsOptions& options, const Console& console,
-                        SeedOutcome* outcome) {
-  const SavedFailure& saved = *seed.recorded.failure;
-  const VariantSearch search = RunVariantsOfReplay(
-      seed.recorded, seed.config, {options.jobs, options.variants, outcome->result.wall_seconds}, console);
-  if (const VariantRun* deciding = DecidingVariant(search, outcome->replay, false)) outcome->result = deciding->summary;
-  const std::optional<VariantRun>& failed = search.same.has_value() ? search.same : search.different;
-  outcome->result.store = failed.has_value() ? StoreVariant(failed->config) : "";
-  outcome->variants = ToJson(search, saved, seed.config, outcome->result.store);
-  outcome->is_weak = outcome->result.valid == Validity::kValid && !search.is_strong;
-  std::string lines = Concat(HeadlineOf(search, saved), "\n");
-  if (outcome->result.valid == Validity::kValid) lines += UnpausedWarning(outcome->result.unpaused);
-  if (!outcome->result.store.empty()) {
-    lines += Concat("That run: ", ProgramName(), " explain ", ShellWord(outcome->result.store), "\n");
-  }
-  return outcome->is_weak ? lines + EvidenceOf(search, seed.recorded, seed.config) : lines;
+// Returns the lines about the judge's runs.
+std::string JudgeSeed(const OpenedSeed& seed, ReplayJudge* judge, SeedOutcome* outcome) {
+  const ReplayVerdict verdict = judge->Judge(seed.recorded, seed.config, outcome->result, outcome->replay);
+  RunSummary& result = outcome->result =
+      verdict.Applied(verdict.deciding ? verdict.deciding->summary : outcome->result);
+  const VariantSearch search = verdict.search.value_or(VariantSearch());
+  if (const auto& failed = search.same.has_value() ? search.same : search.different)
+    result.store = StoreVariant(failed->config);
+  verdict.AddTo(seed.recorded, seed.config, result.store, &outcome->judged);
+  if (!verdict.search.has_value()) return "";
+  const bool passes = verdict.answer == ReplayAnswer::kPasses;
+  outcome->is_weak = passes && !search.doubt.empty();
+  return verdict.Text(*seed.recorded.failure, seed.config, result.store) +
+         (passes ? UnpausedWarning(result.unpaused) : "");
 }
 
 // Runs the variants that the replay calls for, and compares the result with the file's expectation.
-void Conclude(const std::string& path, const ReplaySeedsOptions& options, const Console& console,
-              SeedOutcome* outcome) {
+void Conclude(const std::string& path, const ReplaySeedsOptions& options, ReplayJudge* judge, SeedOutcome* outcome) {
   if (outcome->status == ExitStatus::kUsage || outcome->status == ExitStatus::kBug) return;
-  const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, options.stack);
+  const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, options.judge.stack);
   if (!seed.ok()) {
     *outcome = {.text = std::string(seed.status().message())};
     return;
   }
-  std::string lines = NeedsVariants(*outcome) ? TryVariants(*seed, options, console, outcome) : "";
+  std::string lines = JudgeSeed(*seed, judge, outcome);
   const Recorded& recorded = seed->recorded;
   if (recorded.failure.has_value()) lines.insert(0, DescribeOtherFailure(*recorded.failure, outcome->result));
   const SeedExpectation got = ExpectationOf(outcome->result);
@@ -174,7 +169,7 @@ Json ToJson(const std::string& path, const SeedOutcome& outcome) {
   Json json = has_run ? ToJson(outcome.result) : Json::ObjectOf({{"error", outcome.text}});
   json.Set("file", path);
   json.Set("status", static_cast<int>(outcome.status));
-  json.Set("variants", outcome.variants);
+  for (const auto& [name, value] : outcome.judged.AsObject()) json.Set(name, value);
   return json;
 }
 
@@ -222,17 +217,18 @@ ExitStatus ReplaySeeds(const std::string& directory, const ReplaySeedsOptions& o
     console.Complain(status);
     return ExitStatus::kUsage;
   }
-  WorkerPool pool(options.jobs.count(),
+  WorkerPool pool(options.judge.pool.count(),
                   [&](uint64_t i, int core) { return Send(Replayed((*paths)[i], core, options)); });
   std::map<size_t, SeedOutcome> replayed;
   std::map<size_t, SeedOutcome> outcomes;
   Json::Array files;
+  ReplayJudge judge(options.judge, &console);
   size_t started = 0;
   while (status.ok() && !Interrupted() && outcomes.size() < paths->size()) {
     const size_t next = outcomes.size();
     // Variants use all jobs, so they wait until the pool is idle.
-    if (replayed.contains(next) && (pool.idle() || !NeedsVariants(replayed[next]))) {
-      Conclude((*paths)[next], options, console, &replayed[next]);
+    if (replayed.contains(next) && (pool.idle() || !judge.Searches(replayed[next].result, replayed[next].replay))) {
+      Conclude((*paths)[next], options, &judge, &replayed[next]);
       if (Interrupted()) break;
       files.push_back(ToJson((*paths)[next], outcomes[next] = replayed[next]));
       console.PrintLines(Concat(EscapeForTerminal((*paths)[next]), "  ", outcomes[next].text, "\n"));

@@ -1,23 +1,17 @@
 // `gyre replay DIRECTORY`: all seed files of a directory, side by side, each compared with what it expects. One thread.
 #pragma once
 
-#include <cstdint>
-#include <optional>
 #include <string>
 
 #include "tools/base/console.h"
 #include "tools/base/exit_status.h"
-#include "tools/resolve/stack.h"
-#include "tools/run/worker_pool.h"
-#include "tools/store/recorded.h"
+#include "tools/cli/replay_judge.h"
 
 namespace gyre {
 
 struct ReplaySeedsOptions {
-  JobOptions jobs;
+  JudgeOptions judge;
   bool strict = false;  // a run with other system calls did something else
-  StackOfReplay stack;
-  std::optional<uint64_t> variants;
   bool json = false;
 };
 

@@ -258,7 +258,8 @@ class CommandRuns {
     const RunSummary* leaky = nullptr;
     const bool accepts_all = std::ranges::all_of(*runs, [&](const auto& each) { return suite_.Accepts(each.second); });
     std::string unproven = accepts_all && suite_.passed() == 0 ? suite_.WhyUnproven() : "";
-    if (!runs->empty() && suite_.passed() == runs->size() && SkipsAllTests(runs->begin()->second)) unproven = kAllSkipped;
+    if (!runs->empty() && suite_.passed() == runs->size() && SkipsAllTests(runs->begin()->second))
+      unproven = kAllSkipped;
     for (auto [seed, run] : *runs) {
       if (!suite_.Accepts(run)) return options_.keep_going ? ListFailures() : TellFailure(run, suite_.passed());
       if (!unproven.empty()) run.text = unproven;
@@ -424,6 +425,7 @@ ExitStatus RunUserCommand(CommandLine<RunCommandOptions>& line, const Console& c
   absl::StatusOr<RunConfig> config = ResolveUserCommand(options.command, line.program_arguments, options.place.store);
   if (!config.ok()) return Refuse(config.status(), console);
   CatchInterrupts();
+  if (!options.seed.has_value()) config->found_by.first_seed = options.seeds.first;
   line.options.has_seeds = std::ranges::count(line.given, "seeds") > 0;
   return CommandRuns(*std::move(config), options, console, true).RunAll();
 }

@@ -21,7 +21,7 @@ namespace {
 
 constexpr double kMinBudgetSeconds = 20;
 constexpr double kMinBudgetRuns = 16;
-constexpr uint64_t kFewPasses = 20;  // a scenario that needs more has rivals
+constexpr uint64_t kFewPasses = 15;  // a scenario that needs more has rivals
 constexpr size_t kMaxRivals = 2;
 
 struct RecordedScenario {
@@ -40,10 +40,8 @@ absl::StatusOr<RecordedScenario> RecordScenario(const RunConfig& config, const F
   Unpin();
   if (!run.ok()) return run.status();
   const RunSummary& result = run->record.result;
-  RecordedScenario recorded = {{run->record, {result.failure}},
-                               config,
-                               WithRecordedScript(config, run->result),
-                               failure.IsIn(result)};
+  RecordedScenario recorded = {
+      {run->record, {result.failure}}, config, WithRecordedScript(config, run->result), failure.IsIn(result)};
   cues.Finish(&recorded.scenario.failure);
   return recorded;
 }
@@ -64,7 +62,7 @@ absl::StatusOr<RecordedScenario> FindFailingVariant(const RunConfig& config, con
 void PreferSturdyRival(const std::vector<VariantRun>& failing, uint64_t variants, Trials* trials,
                        RecordedScenario* best) {
   const auto needed = [](const RecordedScenario& each) {
-    return PassesNeeded(each.scenario.failure).value_or(UINT64_MAX);
+    return each.scenario.failure.failing.empty() ? UINT64_MAX : PassesNeeded(each.scenario.failure);
   };
   const auto pinned = [](const RunConfig& config) {
     return std::ranges::count(config.overrides, kAnyKey, &Decision::key);
@@ -81,6 +79,15 @@ void PreferSturdyRival(const std::vector<VariantRun>& failing, uint64_t variants
     // The best of several measurements is too high, so a rival must be clearly better.
     if (!trials->stopped() && needed(*rival) < needed(*best) / 3 * 2) *best = *std::move(rival);
   }
+}
+
+// The run without faults stands in for a fixed program.
+bool CanPass(RunConfig config, Trials* trials) {
+  if (!config.script.has_value() || std::ranges::count(config.script->main, OpType::kOk, &ScriptedOp::outcome) > 0)
+    return true;
+  config.faults.clear();
+  const absl::StatusOr<Trial> trial = trials->Required(config);
+  return !trial.ok() || trial->summary.valid != Validity::kUnknown;
 }
 
 }  // namespace
@@ -108,6 +115,7 @@ absl::StatusOr<Scenario> MakeScenario(const RunConfig& config, const RunSummary&
   if (!best->fails) best = FindFailingVariant(scripted, saved, variants, &trials);
   if (!best.ok() || !best->fails) return best.ok() ? absl::AbortedError("") : best.status();
   PreferSturdyRival(Calibrate(best->config, variants, &trials, &best->scenario.failure), variants, &trials, &*best);
+  best->scenario.can_pass = CanPass(best->config, &trials);
   return std::move(best->scenario);
 }
 

@@ -15,6 +15,7 @@ namespace gyre {
 struct Scenario {
   RunRecord record;  // of a run that has the failure
   SavedFailure failure;
+  bool can_pass = true;  // false: even without its faults, it gives the checkers nothing to check
 };
 
 // `config` is the run of `recorded`, with its secrets. Each measurement makes at most `variants` runs. The error is

@@ -16,6 +16,7 @@
 #include "tools/explain/timeline.h"
 #include "tools/explain/told_run.h"
 #include "tools/run/run_files.h"
+#include "tools/search/pauses.h"
 #include "tools/search/shrinker.h"
 #include "tools/store/recorded.h"
 #include "tools/store/store.h"
@@ -82,6 +83,7 @@ class ShrinkRun {
   ExitStatus RunAll() {
     const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
     if (!recorded.ok()) return Refuse(recorded.status());
+    has_failed_ = recorded->record.result.valid == Validity::kInvalid;
     if (absl::Status status = CanStore(recorded->record.config.workload); !status.ok()) return Refuse(status);
     const absl::StatusOr<RunConfig> config = WithSecrets(recorded->record.config);
     if (!config.ok()) return Refuse(config.status());
@@ -138,7 +140,8 @@ class ShrinkRun {
  private:
   ExitStatus Refuse(const absl::Status& why) const {
     console_.Complain(why);
-    return Interrupted() ? ExitStatus::kInterrupted : ExitStatus::kUsage;
+    if (Interrupted()) return ExitStatus::kInterrupted;
+    return has_failed_ && IsPassingRun(why) ? ExitStatus::kNotReproduced : ExitStatus::kUsage;
   }
 
   // `shrinker` is nullptr for a user's command.
@@ -218,6 +221,7 @@ class ShrinkRun {
 
   const CommandLine<ShrinkOptions>& line_;
   const Console& console_;
+  bool has_failed_ = false;  // when it was recorded
   StatusLine progress_{console_};
   bool uses_snapshots_ = !line_.options.snapshots.is_off;
 };

@@ -451,7 +451,7 @@ class Sweep {
   absl::Status WriteReports() {
     absl::Status status;
     if (!options_.report.junit.empty()) {
-      status = WriteFileAtomically(options_.report.junit, report_.JUnit(options_.run.config.workload));
+      status = WriteFileAtomically(options_.report.junit, report_.JUnit(options_.run.config.workload, options_.redact));
     }
     if (!options_.exercised.empty()) {
       status.Update(WriteFileAtomically(options_.exercised, report_.coverage().ToJson().Dump() + "\n"));
@@ -537,11 +537,14 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
     return QueryResults(line.positional, console);
   }
   const bool is_unnamed = line.positional.empty() && AsksForNamedTest(line);
+  const FoundBy found_by = FoundByOf("sweep", line);
   if (const std::optional<ExitStatus> end = TakeNamedTest("sweep", &line, console)) return *end;
   SweepOptions& options = line.options;
   const bool takes_all_steps = is_unnamed && options.is_whole();
   options.shrink = options.shrink || takes_all_steps;
   if (const absl::Status status = ResolveSweep(&line); !status.ok()) return Refuse(status, console);
+  options.run.config.found_by = found_by;
+  options.run.config.found_by.first_seed = options.seeds->first;
   const absl::StatusOr<VariedRuns> runs = VariedRuns::Of("sweep", line);
   if (!runs.ok()) return Refuse(runs.status(), console);
   const absl::StatusOr<std::optional<OldVersion>> old = OldVersionOf(&line);

@@ -60,10 +60,17 @@ std::string_view WithoutNotes(std::string_view output) {
   return start == std::string_view::npos ? output : output.substr(start + 1);
 }
 
-void AddLatestFailure(const std::string& store, SweepEnd* end) {
+void AddLatestFailure(const std::string& store, const RunConfig& sweep, SweepEnd* end) {
   const std::string run = BehindLink(LatestIn(store));
-  const absl::StatusOr<RunRecord> record = ReadRecord(run);
+  absl::StatusOr<RunRecord> record = ReadRecord(run);
   if (!record.ok()) return;
+  // `gyre test` got the options of the named test, and not its name.
+  FoundBy& by = record->config.found_by;
+  by.test = sweep.found_by.test;
+  by.words = sweep.found_by.words;
+  by.without_faults = true;
+  record->config.secrets = sweep.secrets;  // with the values to hide in those words
+  WriteFileAtomically(Concat(run, "/", kRunRecordFile), ToText(*record)).IgnoreError();
   SweepOutcome outcome;
   outcome.seed = record->config.seed;
   outcome.status = end->status;
@@ -132,10 +139,8 @@ absl::StatusOr<std::optional<OldVersion>> OldVersionOf(CommandLine<SweepOptions>
 }
 
 SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& console) {
-  Words test = AppendOptions(
-      WordsOfTest(line.typed, {"faults", "json", "longest-outage", "nemesis", "p-duplicate", "p-loss", "prepare",
-                               "reorder", "repeat-client", "seed", "seeds-per-start", "upgrade-from"}),
-      {"--seed", "1"});
+  Words test =
+      AppendOptions(WordsOfTest(WithoutFaultOptions(line.typed), {"json", "prepare", "seed"}), {"--seed", "1"});
   test.insert(test.begin(), "test");
   WorkerPool pool(1, [&](uint64_t /*job*/, int /*core*/) { return RunCaptured(test, console); });
   SweepEnd end{.status = ExitStatus::kInterrupted, .stage = "without-faults"};
@@ -153,7 +158,7 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& 
   if (end.status == ExitStatus::kUsage) report.out = console.err;
   if (result.ok()) report.PrintRaw(WithoutNotes(result->Find("output")->AsString()));
   if (end.status == ExitStatus::kInvalid || end.status == ExitStatus::kUnknown) {
-    AddLatestFailure(line.options.place.store, &end);
+    AddLatestFailure(line.options.place.store, line.options.run.config, &end);
   }
   const absl::StatusOr<RunRecord> record = ReadRecord(BehindLink(LatestIn(line.options.place.store)));
   if (end.status == ExitStatus::kInvalid && record.ok() && record->result.operations == 0) {

@@ -243,12 +243,14 @@ void NotePlainSeed(const TestOptions& options, const std::vector<std::string>& t
 
 ExitStatus Test(CommandLine<TestOptions>& line, const Console& console) {
   const std::vector<std::string> typed = line.given;
+  const FoundBy found_by = FoundByOf("test", line);
   if (const std::optional<ExitStatus> end = TakeNamedTest("test", &line, console)) return *end;
   TestOptions& options = line.options;
   absl::Status resolved = RunPrepareCommand(options.build.prepare);
   if (resolved.ok()) resolved = ResolveRun(&line, &options.run, options.place.store);
   if (!resolved.ok()) return Refuse(resolved, console);
   options.run.config.seed = options.seed.has_value() ? options.seed->number : DrawSeed();
+  options.run.config.found_by = found_by;
   std::optional<VariedRuns> varied;
   if (options.seed.has_value() && options.seed->is_varied) {
     absl::StatusOr<VariedRuns> runs = VariedRuns::Of("test", line);

@@ -9,6 +9,7 @@
 #include "tools/explain/comparison.h"
 #include "tools/resolve/stack.h"
 #include "tools/run/pack_root.h"
+#include "tools/store/seed_inputs.h"
 
 namespace gyre {
 namespace {
@@ -30,6 +31,7 @@ std::vector<std::string> ChangedInputs(const RunRecord& recorded, const RunRecor
       changed.push_back(Concat("the environment variable ", secret.name));
     }
   }
+  if (recorded.is_edited) changed.emplace_back("the scenario in the seed file");
   return changed;
 }
 
@@ -42,10 +44,15 @@ std::string Named(const std::vector<std::string>& changed) {
   return text;
 }
 
+bool HasOtherInputs(const RunRecord& recorded, const RunRecord& again) {
+  return !recorded.other_inputs.empty() && recorded.other_inputs != HashOfOtherInputs(again, recorded);
+}
+
 // Another interpreter, or a new .pth file of Python, changes a run although no recorded file has changed.
 std::vector<std::string> NewInputs(const RunRecord& recorded, const RunRecord& again) {
   std::vector<std::string> inputs;
-  if (recorded.manifest.empty()) return inputs;
+  if (HasOtherInputs(recorded, again)) return {"an environment variable, or a file that is installed or new"};
+  if (recorded.manifest.empty() || !recorded.other_inputs.empty()) return inputs;
   const std::map<std::string, std::string> known(recorded.manifest.begin(), recorded.manifest.end());
   for (const Program* program : ProgramsOf(again.config)) {
     if (program->interpreter.empty() || known.contains(program->interpreter[0])) continue;
@@ -86,6 +93,7 @@ ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& record
   ReplayJudgement judgement;
   judgement.changed = ChangedInputs(recorded, again);
   judgement.text = Named(judgement.changed);
+  judgement.has_other_inputs = HasOtherInputs(recorded, again);
   if (recorded.rules != again.rules) {
     judgement.reproduction = Reproduction::kOtherRules;
     judgement.text += Concat(kOtherRules, ": digests are not compared, so only the verdict counts.\n");

@@ -24,6 +24,7 @@ struct ReplayJudgement {
   Reproduction reproduction = Reproduction::kReproduced;
   std::vector<std::string> changed;  // files, sorted
   std::string text;                  // lines that say so
+  bool has_other_inputs = false;     // than the hash of a seed file says
 };
 
 // `forced`: decisions were, so that digests are not compared. Directories have the files of the two; empty: not kept.

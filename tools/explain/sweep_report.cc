@@ -92,8 +92,12 @@ void SweepReport::Add(const SweepOutcome& outcome) {
     }
   }
   if (!keep_all_) return;
+  SweepOutcome redacted;
+  redacted.status = outcome.status;
+  redacted.summary.failure = WithoutOutput(outcome.summary.failure);
   cases_.push_back({SeedOf(outcome), outcome.status, outcome.summary.wall_seconds, failed ? GroupOf(outcome) : "",
-                    failed ? outcome.text : "", failed ? outcome.command : "", is_new});
+                    failed ? outcome.text : "", failed ? outcome.command : "", is_new,
+                    failed ? GroupOf(redacted) : ""});
 }
 
 uint64_t SweepReport::GroupSize(const SweepOutcome& outcome) const {
@@ -161,14 +165,18 @@ std::string SweepReport::GithubAnnotations(const std::string& workload) const {
   return out;
 }
 
-std::string SweepReport::JUnit(const std::string& workload) const {
+std::string SweepReport::JUnit(const std::string& workload, bool is_redacted) const {
   CHECK(keep_all_);
   std::vector<Case> cases = cases_;
   std::sort(cases.begin(), cases.end(), [](const Case& a, const Case& b) { return a.seed.number < b.seed.number; });
   std::string out = absl::StrFormat(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"gyre %s\" tests=\"%d\" failures=\"%d\">\n",
       Xml(workload), count_, failures_);
-  for (const Case& each : cases) {
+  for (Case& each : cases) {
+    if (is_redacted) {
+      each.group = each.text = each.redacted;
+      each.command = Concat("--seed ", ToString(each.seed));  // the whole command has environment variables
+    }
     absl::StrAppendFormat(&out, "  <testcase classname=\"gyre.%s\" name=\"seed %s\" time=\"%.3f\"", Xml(workload),
                           ToString(each.seed), each.wall_seconds);
     if (each.status == ExitStatus::kValid) {

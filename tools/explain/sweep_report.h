@@ -45,7 +45,7 @@ class SweepReport {
   // GitHub's annotations: a line for each group of failures.
   std::string GithubAnnotations(const std::string& workload) const;
   // A JUnit report: a test case for each seed. REQUIRES: keep_all.
-  std::string JUnit(const std::string& workload) const;
+  std::string JUnit(const std::string& workload, bool is_redacted = false) const;
 
  private:
   struct Group {
@@ -65,6 +65,7 @@ class SweepReport {
     std::string text;
     std::string command;
     bool is_new;
+    std::string redacted;  // the group without any output
   };
 
   const bool keep_all_;

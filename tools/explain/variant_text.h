@@ -12,11 +12,10 @@ std::string DescribeMissedPauses(const MissedPauses& missed);
 // Empty if `run` is not invalid, or has the saved failure.
 std::string DescribeOtherFailure(const SavedFailure& saved, const RunSummary& run);
 
-// One sentence without a newline: "Still fails, in variant 3." or "0 of 8 variants fail; before the change, 7 of 8
-// did."
+// Text without a newline: "Still fails, in variant 3." or the counts of what was tried.
 std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved);
 // Lines on how far a search without a failure can be trusted, and on what would strengthen it. `config` is the replay.
-std::string EvidenceOf(const VariantSearch& search, const Recorded& recorded, const RunConfig& config);
+std::string EvidenceOf(const VariantSearch& search, const RunConfig& config);
 // The line that `gyre save` prints about its calibration.
 std::string DescribeCalibration(const SavedFailure& saved);
 

@@ -9,12 +9,14 @@
 #include <filesystem>
 #include <fstream>
 
+#include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
 #include "tools/containers/images/file_facts.h"
 #include "tools/pack/open_pack.h"
 #include "tools/run/pack_root.h"
+#include "tools/run/project.h"
 
 namespace gyre {
 namespace {
@@ -69,6 +71,19 @@ absl::Status CopyOver(const std::string& from, int directory, const std::string&
   return error ? FileError("copy", from, error.value()) : absl::OkStatus();
 }
 
+// A fix may delete a file. Build output and installed packages stay, because a fresh checkout lacks them too.
+void RemoveDeletedFiles(const RunRecord& record, const std::string& project, int root) {
+  const std::string recorded = record.origin.value_or(RunOrigin()).project + "/";
+  for (const auto& [path, hash] : record.manifest) {
+    if (!path.starts_with(recorded) || IsOfPackage(path, record.origin->project)) continue;
+    const std::string name = path.substr(recorded.size());
+    if (Exists(Concat(project, "/", name))) continue;
+    if (RunChild({"git", "-C", project, "check-ignore", "-q", "--", name}, kNullFd).status == 0) continue;
+    const Place place = PlaceOf(path);
+    unlinkat(ScopedFd(OpenBelow(root, place.directory, Links::kFollowed)).get(), place.name.c_str(), 0);
+  }
+}
+
 // The kernel looks for the interpreter of a script in the pack, which has only the programs that the run used.
 absl::Status CheckInterpreterInPack(const std::string& bin, const std::string& pack) {
   std::ifstream file(bin);
@@ -93,6 +108,7 @@ absl::StatusOr<OwnedDirectory> OverlayPack(const RunRecord& record, const std::s
     if (!inside.valid()) return absl::NotFoundError("--project: this pack has no files of a project.");
     for (const std::string& name : NamesIn(project))
       status.Update(CopyOver(Concat(project, "/", name), inside.get(), name));
+    RemoveDeletedFiles(record, project, root.get());
   }
   if (status.ok() && !bin.empty()) {
     const Place place = PlaceOf(record.config.program.bin);

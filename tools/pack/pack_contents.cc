@@ -150,7 +150,7 @@ void Classify(const RunRecord& record, const std::set<std::string>& code, PackCo
     file.looks_secret |= has_key || secret_files.contains(path) || std::ranges::any_of(secrets, is_in_file);
     file.is_text = content.substr(0, kSniffedBytes).find('\0') == std::string_view::npos;
     const bool is_known =
-        is_installed || is_compiled || content.empty() || shareable.IsTracked(path) || code.contains(path);
+        is_installed || is_compiled || content.empty() || shareable.IsCommitted(path, content) || code.contains(path);
     // Every file of a pack has been shared before.
     if ((is_known && !file.looks_secret) || !record.config.pack.empty()) file.content = PackedFile::Content::kShareable;
   }

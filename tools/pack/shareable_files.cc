@@ -20,10 +20,6 @@ namespace {
 
 constexpr std::string_view kInstalledBelowPrefix[] = {"/bin/",     "/include/", "/lib/",  "/lib32/", "/lib64/",
                                                       "/libexec/", "/pkg/",     "/sbin/", "/share/"};
-// The package managers of languages install here, also inside a project or a home directory.
-constexpr std::string_view kPackageDirectories[] = {
-    "/.cargo/registry/", "/.m2/repository/", "/dist-packages/", "/gems/",
-    "/go/pkg/mod/",      "/node_modules/",   "/site-packages/"};
 // The system's tools generate these public files, so no package lists them.
 constexpr std::string_view kGeneratedSettings[] = {"/etc/group",      "/etc/ld.so.cache", "/etc/locale.alias",
                                                    "/etc/localtime",  "/etc/passwd",      "/etc/nsswitch.conf",
@@ -38,7 +34,7 @@ std::string Md5Of(std::string_view content) {
 
 }  // namespace
 
-ShareableFiles::ShareableFiles(const std::string& project) : project_(project), tracked_(TrackedFilesOf(project)) {
+ShareableFiles::ShareableFiles(const std::string& project) : project_(project), committed_(project) {
   const std::string packages = ReadFile("/var/lib/dpkg/status").value_or("");
   for (size_t at = packages.find("\n /etc/"); at != std::string::npos; at = packages.find("\n /etc/", at + 1)) {
     const std::string line = packages.substr(at + 2, packages.find('\n', at + 1) - at - 2);
@@ -55,8 +51,7 @@ void ShareableFiles::AddProgram(const std::string& path) {
 }
 
 bool ShareableFiles::IsInstalled(const std::string& path, std::string_view content) const {
-  const auto has = [&](std::string_view part) { return path.find(part) != std::string::npos; };
-  if (std::ranges::any_of(kPackageDirectories, has)) return true;
+  if (IsOfPackage(path, project_)) return true;
   if (IsWithin(path, project_)) return false;
   for (const std::string& prefix : prefixes_) {
     const auto is_below = [&](std::string_view directory) { return path.starts_with(Concat(prefix, directory)); };

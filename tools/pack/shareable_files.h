@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "tools/store/committed_files.h"
+
 namespace gyre {
 
 class ShareableFiles {
@@ -17,11 +19,11 @@ class ShareableFiles {
 
   // `path` is absolute and has no symbolic links. `content` is the file's.
   bool IsInstalled(const std::string& path, std::string_view content) const;
-  bool IsTracked(const std::string& path) const { return tracked_.contains(path); }
+  bool IsCommitted(const std::string& path, std::string_view content) const { return committed_.Has(path, content); }
 
  private:
   const std::string project_;
-  const std::set<std::string> tracked_;
+  const CommittedFiles committed_;
   std::set<std::string> prefixes_ = {"", "/usr", "/usr/local"};  // of installations
   std::map<std::string, std::string> package_settings_;          // the MD5 of each file in /etc as Debian ships it
 };

@@ -49,6 +49,15 @@ TestedFiles TestedFilesOf(const RunConfig& config) {
   return files;
 }
 
+std::vector<std::string*> TypedTextsOf(RunConfig* config) {
+  Provenance& typed = config->provenance;
+  std::vector<std::string*> texts = {&typed.workload, &typed.upgrade_from};
+  for (std::vector<std::string>* list : {&typed.clients, &typed.run_words, &config->found_by.words}) {
+    for (std::string& text : *list) texts.push_back(&text);
+  }
+  return texts;
+}
+
 std::string WorkloadArgumentOf(const RunConfig& config) {
   return config.provenance.workload.empty() ? config.workload : config.provenance.workload;
 }

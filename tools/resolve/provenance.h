@@ -19,6 +19,9 @@ struct TestedFiles {
 };
 TestedFiles TestedFilesOf(const RunConfig& config);
 
+// Each text that the user has typed. Any of them may contain paths.
+std::vector<std::string*> TypedTextsOf(RunConfig* config);
+
 // The argument of -w.
 std::string WorkloadArgumentOf(const RunConfig& config);
 

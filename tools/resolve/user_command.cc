@@ -173,7 +173,15 @@ RunConfig WithTestCommand(RunConfig config, const Words& command) {
 }
 
 bool WasTyped(const RunConfig& config, const std::string& word) {
-  return std::ranges::count(config.provenance.run_words, word) > 0;
+  return std::ranges::count(config.provenance.run_words, word) + std::ranges::count(config.found_by.words, word) > 0;
+}
+
+std::string PrepareCommandOf(const RunConfig& config) {
+  const Words& typed = config.provenance.run_words;
+  for (size_t i = 1; i < typed.size() && typed[i - 1] != "--"; ++i) {
+    if (typed[i - 1] == "--prepare") return typed[i];
+  }
+  return "";
 }
 
 std::string NativeCommand(const RunConfig& config) {

@@ -71,6 +71,8 @@ Words TestCommandOf(const RunConfig& config);
 RunConfig WithTestCommand(RunConfig config, const Words& command);
 // Whether run.json has the word as part of the typed command line.
 bool WasTyped(const RunConfig& config, const std::string& word);
+// The command of --prepare, or an empty string.
+std::string PrepareCommandOf(const RunConfig& config);
 // The shell command that runs the test without gyre.
 std::string NativeCommand(const RunConfig& config);
 

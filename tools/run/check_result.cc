@@ -65,6 +65,8 @@ Verdict StatsOf(const RunConfig& config, const SimulationResult& simulation, con
   std::erase_if(stats.anomalies, [&](const Anomaly& each) {
     const std::string& f = each.witness.Find("f")->AsString();
     if (has_program && each.witness.Find("count")->AsInt() < kManyAttempts && !strict.contains(f)) return true;
+    const auto is_saved = [&](const Op& op) { return !op.recovery && op.f.text() == f; };
+    if (std::ranges::none_of(history.ops(), is_saved)) return true;
     // A fix often refuses the only write of a saved failure.
     return config.script.has_value() ? IsBlockedByFaults(simulation, f) : IsExcusedByFaults(simulation, f);
   });
@@ -90,6 +92,8 @@ Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation, Ve
   // Counts describe the load that the user asked for, and the recovery check is not part of that.
   std::optional<History> load;
   if (StartOfRecovery(simulation.history) < simulation.history.size()) load = BeforeRecovery(simulation.history);
+  // A script without a success has only that check to show that the system works.
+  if (load && config.script && std::ranges::count(load->ops(), OpType::kOk, &Op::type) == 0) load.reset();
   const History& history = load.has_value() ? *load : simulation.history;
   const NetTraffic traffic{CountsOf(simulation.net.all), CountsOf(simulation.net.clients),
                            CountsOf(simulation.net.servers)};

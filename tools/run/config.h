@@ -239,6 +239,18 @@ struct Provenance {
   std::string episodes_digest;        // of the faults that episodes chose; shows whether a search has changed them
 };
 
+// The test that found a run. It does not affect the run. A replay takes fresh seeds from it (tools/cli/saved_test.h).
+struct FoundBy {
+  std::string test = {};                // in gyre.toml; empty: `words` have everything
+  std::vector<std::string> words = {};  // the typed options that decide a run, without the seed
+  std::string directory = {};           // in which they were typed; empty: unknown, or `gyre run`
+  std::optional<uint64_t> first_seed = {};  // of the search
+  bool without_faults = false;              // the first run of a bare `gyre sweep`
+  // MakeRecord sets these two, before a search changes the run.
+  std::optional<uint64_t> seed = {};
+  Duration time_limit = {};
+};
+
 struct RecordedImage {
   std::string digest;
   std::string description;  // as in Image
@@ -272,6 +284,7 @@ struct RunConfig {
   std::vector<std::string> input_files;
   std::vector<std::string> input_variables;
   Provenance provenance;
+  FoundBy found_by;
   std::vector<Secret> secrets;
   // The path mapping of a moved run. Arguments and environment variables keep their recorded paths. All other
   // paths in this struct are real.

@@ -4,10 +4,18 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
+#include "tools/base/json_fields.h"
 #include "tools/run/node_json.h"
 #include "tools/run/script_json.h"
 
 namespace gyre {
+
+static void ListFields(FoundBy& of, auto visit) {
+  visit("test", of.test), visit("words", of.words), visit("directory", of.directory);
+  visit("first-seed", of.first_seed), visit("seed", of.seed), visit("time-limit", of.time_limit);
+  visit("without-faults", of.without_faults);
+}
+
 namespace {
 
 Json StringOrNull(const std::string& text) { return text.empty() ? Json() : text; }
@@ -135,7 +143,18 @@ absl::Status ReadRelocation(const Json& json, RunConfig* config) {
   return Assign(&relocation.account, account != nullptr && account->is_string() ? account->AsString() : std::string());
 }
 
+absl::Status ReadFoundBy(const Json& json, RunConfig* config) {
+  std::string wrong;
+  if (DecodeFields(json, &config->found_by, &wrong)) return absl::OkStatus();
+  return absl::InvalidArgumentError(Concat("has an invalid 'found-by'", wrong.empty() ? "" : ", in ", wrong));
+}
+
 constexpr ConfigField kConfigFields[] = {
+    {.name = "found-by",
+     .write = [](const RunConfig& config) { return config.found_by.seed ? EncodeFields(config.found_by) : Json(); },
+     .read = ReadFoundBy,
+     .argument = nullptr,
+     .paths = [](RunConfig& config) { return PathList{&config.found_by.directory}; }},
     {.name = "args",
      .write = [](const RunConfig& config) { return JsonList(config.program.args); },
      .read = [](const Json& json, RunConfig* config) { return Assign(&config->program.args, TextsOf(json)); },

@@ -27,13 +27,18 @@ FailedTests FailedTestsOf(const TestResults& results, const Program& program, co
 }
 
 Json ToJson(const FailedTests& failed) {
-  return Json::Array{Json::Array(failed.names.begin(), failed.names.end()), failed.is_complete,
-                     Json::Array(failed.parents.begin(), failed.parents.end()), failed.runner, failed.missing_proof, failed.hides_skips};
+  return Json::Array{Json::Array(failed.names.begin(), failed.names.end()),
+                     failed.is_complete,
+                     Json::Array(failed.parents.begin(), failed.parents.end()),
+                     failed.runner,
+                     failed.missing_proof,
+                     failed.hides_skips};
 }
 
 FailedTests FailedTestsFromJson(const Json& json) {
   const Json::Array& parts = json.AsArray();
-  return {TextsOf(parts[0]), parts[1].AsBool(), TextsOf(parts[2]), parts[3].AsString(), parts[4].AsString(), parts[5].AsBool()};
+  return {TextsOf(parts[0]),   parts[1].AsBool(),   TextsOf(parts[2]),
+          parts[3].AsString(), parts[4].AsString(), parts[5].AsBool()};
 }
 
 }  // namespace gyre

@@ -17,7 +17,7 @@ struct FailedTests {
   std::vector<std::string> parents = {};  // as in TestResults
   std::string runner = {};
   std::string missing_proof = {};  // empty if the whole suite is proven to have run (MissingProofOf)
-  bool hides_skips = false;  // as in TestList
+  bool hides_skips = false;        // as in TestList
 };
 
 // `program` is the command that printed the results.

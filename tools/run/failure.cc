@@ -42,12 +42,14 @@ FailureMatch Compare(const Failure& saved, const Failure& now, bool is_edited) {
   if (saved.anomaly != now.anomaly) return kOther;
   if (saved.stored_site.has_value()) {
     if (HasStoredSite(*saved.stored_site, now, is_edited)) return kSame;
-    return !now.test.empty() && saved.stored_site->starts_with(Concat(now.source, ": ", now.test, ":")) ? kSameTest : kOther;
+    return !now.test.empty() && saved.stored_site->starts_with(Concat(now.source, ": ", now.test, ":")) ? kSameTest
+                                                                                                        : kOther;
   }
   if (!saved.checksum.empty() && now.checksum.empty()) return Compare(saved, WithoutOutput(now), is_edited);
   const bool has_message = IsSameText(saved.message, now.message, is_edited) && saved.checksum == now.checksum;
   // The message of an invariant may have names in it, which no mask covers.
-  if (saved.anomaly == "invariant-violated") return saved.place == now.place || (is_edited && has_message) ? kSame : kOther;
+  if (saved.anomaly == "invariant-violated")
+    return saved.place == now.place || (is_edited && has_message) ? kSame : kOther;
   const bool has_source = IsSameText(saved.source, now.source, is_edited) || (is_edited && !saved.test.empty());
   if (!has_source || saved.test != now.test) return kOther;
   if (has_message) return kSame;

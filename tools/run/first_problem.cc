@@ -93,15 +93,6 @@ Failure FailureOfFinding(const RunFinding& finding, const MaskedFacts& facts) {
   return failure;
 }
 
-size_t FirstFaultIn(const History& history) {
-  return static_cast<size_t>(std::ranges::find(history.ops(), kNemesis, &Op::process) - history.ops().begin());
-}
-
-std::string_view StepNameOf(const Op& op) {
-  const std::optional<CommandRun> run = ParseCommandRun(op);
-  return run.has_value() ? run->command : op.f.text();
-}
-
 // A crash names no operations. Any operation that succeeded may then be needed.
 std::vector<WitnessStep> WitnessStepsOf(const History& history, const std::vector<int64_t>& named) {
   const size_t first_fault = FirstFaultIn(history);
@@ -146,7 +137,8 @@ Failure FailureOf(const RunResult& result, const ValueMasker& secrets) {
   }
   Failure failure = first.anomaly != nullptr ? FailureOfAnomaly(*first.anomaly, {&first.anomaly->witness, &secrets})
                                              : FailureOfFinding(*first.finding, {&first.finding->facts, &secrets});
-  failure.witness = WitnessStepsOf(result.simulation.history, NamedOperations(first.anomaly ? first.anomaly->witness : Json()));
+  failure.witness =
+      WitnessStepsOf(result.simulation.history, NamedOperations(first.anomaly ? first.anomaly->witness : Json()));
   return failure;
 }
 
@@ -159,12 +151,13 @@ std::vector<int64_t> NamedOperations(const Json& witness) {
   return positions;
 }
 
-bool HasStep(const History& history, const WitnessStep& step) {
-  const size_t first = step.after_fault ? FirstFaultIn(history) : 0;
-  for (size_t i = first; i < history.size(); ++i) {
-    if (history[i].type == OpType::kOk && history.pair(i) >= first && StepNameOf(history[i]) == step.f) return true;
-  }
-  return false;
+size_t FirstFaultIn(const History& history) {
+  return static_cast<size_t>(std::ranges::find(history.ops(), kNemesis, &Op::process) - history.ops().begin());
+}
+
+std::string_view StepNameOf(const Op& op) {
+  const std::optional<CommandRun> run = ParseCommandRun(op);
+  return run.has_value() ? run->command : op.f.text();
 }
 
 }  // namespace gyre

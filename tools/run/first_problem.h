@@ -22,7 +22,9 @@ Failure FailureOf(const RunResult& result, const ValueMasker& secrets);
 // The positions in the history of the operations that an anomaly's witness names, ascending.
 std::vector<int64_t> NamedOperations(const Json& witness);
 
-// Whether the history has a successful operation for the step.
-bool HasStep(const History& history, const WitnessStep& step);
+// The position of the first fault, or the size of the history.
+size_t FirstFaultIn(const History& history);
+// As WitnessStep::f.
+std::string_view StepNameOf(const Op& op);
 
 }  // namespace gyre

@@ -1,7 +1,6 @@
 // Decides which files belong to the user's project, and which to the system. One thread.
 #pragma once
 
-#include <set>
 #include <string>
 
 namespace gyre {
@@ -18,8 +17,11 @@ bool IsInProject(const std::string& path);
 // project in a directory such as /opt/app do not.
 bool IsSystem(const std::string& path);
 
-// The absolute paths of the files that git tracks in the checkout and its submodules. Empty without git, and for a home
-// directory, whose repository holds private settings.
-std::set<std::string> TrackedFilesOf(const std::string& checkout);
+// Whether a language's package manager has installed the file. The directories above the project do not count.
+bool IsOfPackage(const std::string& path, const std::string& project);
+bool IsHome(const std::string& directory);
+
+// The checkout of the current directory, if it is another worktree of the same repository. Otherwise `checkout`.
+std::string CurrentWorktreeOf(const std::string& checkout);
 
 }  // namespace gyre

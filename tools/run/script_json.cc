@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/types/span.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/run/summary.h"
@@ -10,8 +11,40 @@
 namespace gyre {
 namespace {
 
-constexpr std::string_view kFields[] = {"id", "at",    "phase", "client",   "node",
-                                        "f",  "value", "was",   "overlaps", "follows"};
+constexpr std::string_view kFields[] = {"id",    "at",  "phase",    "client",  "node", "f",
+                                        "value", "was", "overlaps", "follows", "order"};
+
+// The order of a value's fields reaches the program, but a formatter may change it. So it is written down as well.
+void AddFieldNames(const Json& value, Json::Array* names) {
+  for (size_t i = 0; value.is_array() && i < value.AsArray().size(); ++i) AddFieldNames(value.AsArray()[i], names);
+  for (size_t i = 0; value.is_object() && i < value.AsObject().size(); ++i) {
+    names->emplace_back(value.AsObject()[i].first);
+    AddFieldNames(value.AsObject()[i].second, names);
+  }
+}
+
+Json WithFieldOrder(Json op) {
+  Json::Array names;
+  AddFieldNames(*op.Find("value"), &names);
+  if (names.size() > 1) op.Set("order", std::move(names));
+  return op;
+}
+
+// Consumes the names that AddFieldNames has listed. An edited value keeps its order from the first difference on.
+void RestoreFieldOrder(absl::Span<const Json>* names, Json* value) {
+  for (size_t i = 0; value->is_array() && i < value->AsArray().size(); ++i)
+    RestoreFieldOrder(names, &value->AsArray()[i]);
+  if (!value->is_object()) return;
+  Json::Object& fields = value->AsObject();
+  for (auto next = fields.begin(); next != fields.end() && !names->empty(); ++next) {
+    const auto named =
+        std::find_if(next, fields.end(), [&](const auto& each) { return names->front() == Json(each.first); });
+    if (named == fields.end()) return;
+    std::rotate(next, named, named + 1);
+    names->remove_prefix(1);
+    RestoreFieldOrder(names, &next->second);
+  }
+}
 
 // The node that the client sends its requests to. Empty for test commands, whose values name their nodes.
 std::string NodeOfClient(const RunConfig& config, const std::vector<std::string>& asked, uint64_t client) {
@@ -32,7 +65,7 @@ Json ToJson(const ScriptedOp& op, const std::string& node) {
         {{"argument", link.argument}, {"id", link.operation}, {"result", link.result}, {"was", link.was}}));
   }
   if (!links.empty()) json.Set("follows", std::move(links));
-  return json;
+  return WithFieldOrder(std::move(json));
 }
 
 bool HasCount(const Json& json, std::string_view name, uint64_t most) {
@@ -88,6 +121,10 @@ std::string ReadOperation(const Json& json, const RunConfig& config, const std::
     }
   }
   ScriptedOp op = {.at = {}, .f = f->AsString(), .value = *json.Find("value")};
+  if (const Json* order = json.Find("order"); order != nullptr && order->is_array()) {
+    absl::Span<const Json> names = order->AsArray();
+    RestoreFieldOrder(&names, &op.value);
+  }
   if (const Json* phase = json.Find("phase")) {
     if (*phase != Json("first") && *phase != Json("final")) return R"(has a "phase" other than "first" or "final")";
     (*phase == Json("first") ? script->first : script->last).push_back(std::move(op));
@@ -111,7 +148,7 @@ Json WriteScript(const RunConfig& config) {
   Json::Array all;
   const auto add = [&](const std::vector<ScriptedOp>& ops, const char* phase) {
     for (const ScriptedOp& op : ops) {
-      all.push_back(Json::ObjectOf({{"phase", phase}, {"f", op.f}, {"value", op.value}}));
+      all.push_back(WithFieldOrder(Json::ObjectOf({{"phase", phase}, {"f", op.f}, {"value", op.value}})));
     }
   };
   add(config.script->first, "first");

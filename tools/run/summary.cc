@@ -77,7 +77,8 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.in_recovery =
       !named.empty() && std::cmp_greater_equal(named.back(), StartOfRecovery(result.simulation.history));
   for (const Op& op : result.simulation.history.ops()) {
-    if (op.type == OpType::kInvoke && op.process != kNemesis && (!op.recovery || summary.in_recovery)) ++summary.operations;
+    if (op.type == OpType::kInvoke && op.process != kNemesis && (!op.recovery || summary.in_recovery))
+      ++summary.operations;
   }
   summary.messages = result.simulation.net.all.messages;
   summary.packets = result.simulation.packets;

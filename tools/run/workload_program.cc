@@ -91,9 +91,13 @@ absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
     unknown.details = Json::ObjectOf({{"valid?", ToJson(unknown.valid)}});
     return unknown;
   }
-  absl::StatusOr<Verdict> verdict = CheckEarlyPhasesFirst(simulation->history, [&](const History& part) {
+  const auto check = [&](const History& part) -> absl::StatusOr<Verdict> {
+    // A check may have kept state from its first call.
+    const bool is_stale = &part != &simulation->history && !program_->description().has_model;
+    if (absl::Status status = is_stale ? program_->Restart() : absl::OkStatus(); !status.ok()) return status;
     return CheckWithProgram(*program_, part, CheckOptionsOf(config_));
-  });
+  };
+  absl::StatusOr<Verdict> verdict = CheckEarlyPhasesFirst(simulation->history, check);
   if (!verdict.ok()) return EscapedMistake(verdict.status());
   if (!program_->description().has_model_lines) return verdict;
   const absl::StatusOr<Json> lines = program_->Ask(Json::ObjectOf({{"type", "model_lines"}}), "lines");

@@ -25,7 +25,8 @@ bool FailureGate::IsIn(const RunSummary& run) const {
 }
 
 bool FailureGate::IsAbsentFrom(const RunSummary& run, Bar bar) const {
-  if (run.valid == Validity::kValid || (run.failure.anomaly == kNoSuccess && failure.anomaly != kNoSuccess)) return true;
+  if (run.valid == Validity::kValid || (run.failure.anomaly == kNoSuccess && failure.anomaly != kNoSuccess))
+    return true;
   if (!test.empty()) return !run.failed_tests.names.empty() && !HasFailed(run, test);
   return bar == Bar::kShowsNothing && run.valid == Validity::kUnknown && run.reason == ToString(EndReason::kCompleted);
 }

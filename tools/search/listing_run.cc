@@ -17,7 +17,8 @@ ListingRun RunAndListTests(const RunConfig& config) {
   const absl::StatusOr<RunResult> result = Run(WithPauses(config, {}), surroundings);
   Unpin();
   if (!result.ok()) return {};
-  return {result->tests, std::ranges::count(result->simulation.findings, kNoTests, &RunFinding::kind) > 0};
+  return {result->tests, std::ranges::count(result->simulation.findings, kNoTests, &RunFinding::kind) > 0,
+          result->valid == Validity::kValid};
 }
 
 }  // namespace gyre

@@ -8,6 +8,7 @@ namespace gyre {
 struct ListingRun {
   TestList tests = {};  // empty if the runner lists none, or if the run did not start
   bool ran_no_test = false;
+  bool passes = false;
 };
 ListingRun RunAndListTests(const RunConfig& config);
 

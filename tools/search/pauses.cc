@@ -71,12 +71,16 @@ std::vector<ThreadEvent> Watch(const RunConfig& config, const FailureGate& failu
   return events;
 }
 
+absl::Status PassingRunError() { return absl::FailedPreconditionError("This run does not fail."); }
+
 }  // namespace
+
+bool IsPassingRun(const absl::Status& error) { return error == PassingRunError(); }
 
 absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, bool others_pass, const std::string& test) {
   const RunConfig config = shrinker->best();
   if (const absl::Status status = shrinker->Begin(nullptr, test); !status.ok()) {
-    return trials->failure().ok() && !Interrupted() ? absl::FailedPreconditionError("This run does not fail.") : status;
+    return trials->failure().ok() && !Interrupted() ? PassingRunError() : status;
   }
   if (config.runner_start.loads > 0) {
     trials->ShareStarts(shrinker->trial().summary);

@@ -22,4 +22,7 @@ absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, bool 
 // effect. So this is true if the run fails without any pause, and passes once the breakpoints are left out too.
 bool FailsOnlyWithBreakpoints(const RunConfig& config);
 
+// Whether FindPauses has failed because the run passes.
+bool IsPassingRun(const absl::Status& error);
+
 }  // namespace gyre

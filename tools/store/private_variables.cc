@@ -12,8 +12,8 @@
 #include "tools/containers/compose/variables.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/user_command.h"
-#include "tools/run/project.h"
 #include "tools/secrets/detection.h"
+#include "tools/store/committed_files.h"
 
 namespace gyre {
 namespace {
@@ -50,7 +50,7 @@ bool IsShareable(const PrivateVariable& variable) {
          value.size() <= kMaxSwitchBytes || value == "true" || value == "false" || std::ranges::all_of(paths, exists);
 }
 
-// gyre records the command line of `gyre run`, but only the resulting environment of other runs.
+// gyre records the command line, but only the resulting environment of gyre.toml.
 bool IsTyped(const RunConfig& config, const PrivateVariable& variable) {
   if (WasTyped(config, Concat(variable.name, "=", variable.value))) return true;
   const bool inherits = std::ranges::any_of(config.nodes, [](const auto& node) { return node.workspace.has_value(); });
@@ -66,9 +66,10 @@ void AddVariablesOfCompose(const RunConfig& config, const std::string& project, 
   std::set<std::string> files(config.input_files.begin(), config.input_files.end());
   for (const Secret& secret : config.secrets) files.insert(secret.file);
   if (!HasContainers(config.nodes)) return;
-  const std::set<std::string> tracked = TrackedFilesOf(project);
+  const CommittedFiles committed(project);
   for (const std::string& file : files) {
-    if (file.empty() || tracked.contains(file) || file.ends_with(".yml") || file.ends_with(".yaml")) continue;
+    if (file.empty() || file.ends_with(".yml") || file.ends_with(".yaml")) continue;
+    if (committed.Has(file, ReadFile(file).value_or(""))) continue;
     compose::Variables scope;
     compose::Remarks remarks;
     for (const auto& [name, value] :
@@ -114,10 +115,26 @@ std::vector<PrivateVariable> PrivateVariablesOf(const RunConfig& config, const s
   return found;
 }
 
+void AddSecretVariables(const RunConfig& config, std::vector<PrivateVariable>* variables) {
+  for (const Secret& secret : config.secrets) {
+    variables->push_back({.name = secret.name, .value = secret.value, .is_secret = true});
+  }
+}
+
 absl::StatusOr<RunConfig> WithBlanks(RunConfig config, const std::vector<PrivateVariable>& variables, BlankForm blank) {
   if (variables.empty()) return config;
-  std::vector<Secret> secrets = std::exchange(config.secrets, {});
+  const auto is_blank = [&](const Secret& secret) {
+    return std::ranges::count(variables,
+                              PrivateVariable{.name = secret.name, .value = secret.value, .is_secret = true}) > 0;
+  };
+  std::vector<Secret> secrets = config.secrets;
   Json json = ConfigToJson(config);
+  for (Secret& secret : config.secrets) {
+    if (is_blank(secret)) secret.value.assign(secret.value.size(), 'x');
+  }
+  // A configuration that was read from a file keeps its placeholders.
+  if (std::ranges::count(secrets, "", &Secret::value) == 0) RevealSecrets(config.secrets, &json);
+  std::erase_if(secrets, is_blank);
   for (const PrivateVariable& variable : variables) {
     const bool is_restorable = blank == BlankForm::kRestorable && !variable.is_of_compose;
     BlankTexts(variable, is_restorable ? RestorableBlankOf(variable.value) : std::string(variable.value.size(), 'x'),
@@ -136,7 +153,7 @@ void RestoreBlanks(Environment* env) {
     const std::string digits = value.substr(kBlankStart.size(), value.rfind(':') - kBlankStart.size());
     size_t size = 0;
     if (!absl::SimpleAtoi(digits, &size) || size > kMaxVariableBytes) continue;
-    value = RestorableBlankOf(own) == value ? own : std::string(size, 'x');
+    value = own.empty() ? std::string(size, 'x') : own;
   }
 }
 

@@ -64,6 +64,10 @@ RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
   RunRecord record;
   record.version = kVersion;
   record.config = WithCreatedNodes(WithInjectedFaults(config, result.simulation), result);
+  if (FoundBy& by = record.config.found_by; !by.seed.has_value() && (by.first_seed || !by.directory.empty())) {
+    by.seed = config.seed;
+    by.time_limit = LoadTimeOf(config);
+  }
   record.origin = OriginOf(config);
   const ScopedPackRoot root(config.pack);
   const absl::StatusOr<Digest> program = DigestOfFile(config.program.bin);
@@ -94,6 +98,7 @@ Json ToJson(const RunRecord& record) {
                               {"result", ToJson(record.result)},
                               {"nodes", std::move(nodes)},
                               {"manifest", std::move(manifest)}});
+  if (!record.other_inputs.empty()) json.Set("other-inputs", record.other_inputs);
   if (!record.pauses.empty()) json.Set("pauses", ToJson(record.pauses));
   if (record.origin.has_value()) json.Set("origin", ToJson(*record.origin));
   return json;
@@ -112,7 +117,8 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
   const Json* config = MemberOfKind(json, "config", Json::Kind::kObject);
   const Json* result = MemberOfKind(json, "result", Json::Kind::kObject);
   if (version == nullptr || program == nullptr || config == nullptr || result == nullptr) {
-    return Wrong("a field is missing");
+    const char* const name = !version ? "version" : !program ? "program" : !config ? "config" : "result";
+    return Wrong(Concat("its field '", name, "' is missing or has the wrong type"));
   }
   RunRecord record;
   // Runs from before rules had numbers: each format had its own.
@@ -130,6 +136,8 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
   if (!ReadNodes(json, &record.nodes) || !ReadManifest(json, &record.manifest)) {
     return Wrong("its nodes or its manifest are invalid");
   }
+  if (const Json* hash = MemberOfKind(json, "other-inputs", Json::Kind::kString))
+    record.other_inputs = hash->AsString();
   record.pauses = SavedPausesFromJson(json.Find("pauses"));
   record.origin = OriginFromJson(json.Find("origin"));
   return record;

@@ -42,6 +42,9 @@ struct RunRecord {
   std::vector<std::pair<std::string, std::string>> manifest;  // path and XXH3, sorted by path
   std::vector<SavedPause> pauses;                             // the first ones at the user's lines
   std::optional<RunOrigin> origin;                               // a seed file has none
+  // Only in a seed file (seed_inputs.h).
+  std::string other_inputs = {};  // one hash for the environment, and for the files that `manifest` omits
+  bool is_edited = false;         // someone has changed `config`, so `result` is that of another run
 };
 
 RunRecord MakeRecord(const RunConfig& config, const RunResult& result);

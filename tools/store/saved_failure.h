@@ -21,6 +21,10 @@ struct Cue {
   Kind kind = Kind::kSends;
   std::string text;  // the type of the message, or the plain words of the log line
 };
+// A seed file has only the checksum of a log line, which may quote a private value.
+inline bool IsEventOf(const Cue& cue, const Cue& event) {
+  return cue.kind == event.kind && cue.text == (cue.text.starts_with('#') ? ShortChecksumOf(event.text) : event.text);
+}
 
 // A message that the failure needs to be lost, late or duplicated. Unlike an override's key, this survives a change of
 // the message's content.

@@ -4,12 +4,18 @@
 #include <filesystem>
 
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/text_file.h"
 #include "tools/base/console.h"
 #include "tools/resolve/run_options.h"
 #include "tools/run/version.h"
+#include "tools/store/json_lines.h"
+#include "tools/store/seed_directory.h"
+#include "tools/store/seed_inputs.h"
 #include "tools/store/seed_paths.h"
 
 namespace gyre {
@@ -37,7 +43,9 @@ void AppendPretty(const Json& json, int depth, const std::string& indent, std::s
       next();
       AppendJsonString(name, *out);
       *out += ": ";
-      AppendPretty(value, depth - 1, deeper, out);
+      // People review the scenario, and not these.
+      const bool is_detail = name == "result" || name == "nodes" || (!indent.empty() && value.is_object());
+      AppendPretty(value, is_detail ? 0 : depth - 1, deeper, out);
     }
   } else {
     for (const Json& value : json.AsArray()) {
@@ -59,10 +67,46 @@ Json WithoutDefaults(const Json& config) {
   return rest;
 }
 
-absl::Status NotASeed(const std::string& path, std::string_view why) {
+// `line` is 0 if the problem has none.
+absl::Status NotASeed(const std::string& path, std::string_view why, size_t line = 0) {
+  if (line > 0) {
+    return absl::InvalidArgumentError(
+        Concat(EscapeForTerminal(path), ":", line, ": ", why, ". Correct that line, or restore the file."));
+  }
   return absl::InvalidArgumentError(Concat(EscapeForTerminal(path), " cannot be read: ", why,
                                            "; give a file that `gyre save` of gyre ", kVersion, " wrote."));
 }
+
+// The parser's message is "not valid JSON at byte 12: reason", or has no place.
+absl::Status SyntaxErrorOfSeed(const std::string& path, std::string_view text, const std::string& message) {
+  size_t byte = 0;
+  const std::pair<std::string, std::string> parts = absl::StrSplit(message, absl::MaxSplits(": ", 1));
+  if (!absl::SimpleAtoi(parts.first.substr(parts.first.rfind(' ') + 1), &byte)) return NotASeed(path, message);
+  text = text.substr(0, byte);
+  const std::vector<JsonField> fields = FieldsOfJsonText(text);
+  const std::string after =
+      fields.empty() ? "" : Concat(" after the field '", EscapeForTerminal(fields.back().name), "'");
+  return NotASeed(path, Concat("not valid JSON", after, ": ", parts.second), std::ranges::count(text, '\n') + 1);
+}
+
+// The line of the operation that the message numbers, or of the outermost field that it names; otherwise 0.
+size_t LineOfProblem(const std::vector<JsonField>& fields, const std::string& why) {
+  constexpr size_t kDepthOfOperation = 3;
+  size_t number = 0;
+  for (auto each = std::ranges::find(fields, "operations", &JsonField::name); each != fields.end(); ++each) {
+    const bool is_operation = each->depth == kDepthOfOperation && each->name == "f";
+    if (is_operation && absl::StrContains(why, Concat("operation, number ", ++number, ","))) return each->line;
+  }
+  for (const JsonField& field : fields) {
+    const bool is_named = absl::StrContains(why, Concat("'", field.name, "'")) ||
+                          (field.name == "faults" && absl::StrContains(why, " fault")) ||
+                          (field.name == "overrides" && absl::StrContains(why, " override"));
+    if (is_named && field.depth < kDepthOfOperation && !absl::StrContains(why, " lacks ")) return field.line;
+  }
+  return 0;
+}
+
+std::string ChecksumOfScenario(const Json& config) { return DigestOf(config.Canonical()).Hex().substr(0, 8); }
 
 bool ReadExpectation(const Json* json, SeedExpectation* expect) {
   const Json* valid = json == nullptr ? nullptr : json->Find("valid");
@@ -104,6 +148,7 @@ std::string ToText(const SeedFile& seed, const std::string& path) {
   for (const auto& [name, value] : run.AsObject()) {
     json.Set(name, name == "config" ? WithoutDefaults(value) : value);
   }
+  json.Set("scenario", record.is_edited ? "edited" : ChecksumOfScenario(*json.Find("config")));
   std::string text;
   // Deep enough for each fault and each override to have its own line.
   AppendPretty(json, 3, "", &text);
@@ -114,42 +159,37 @@ absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
   const absl::StatusOr<std::string> text = ReadTextFile(path);
   if (!text.ok()) return absl::NotFoundError(Concat(text.status().message(), "; give a file that `gyre save` wrote."));
   const absl::StatusOr<Json> json = ParseJson(*text);
-  if (!json.ok()) return NotASeed(path, ToStd(json.status().message()));
+  if (!json.ok()) return SyntaxErrorOfSeed(path, *text, std::string(json.status().message()));
+  const std::vector<JsonField> fields = FieldsOfJsonText(*text);
+  if (const auto repeated = std::ranges::find_if(fields, &JsonField::is_repeated); repeated != fields.end()) {
+    return NotASeed(path, Concat("the field '", EscapeForTerminal(repeated->name), "' appears twice"), repeated->line);
+  }
+  const auto reject = [&](const std::string& why) { return NotASeed(path, why, LineOfProblem(fields, why)); };
   SeedFile seed;
   const Json* story = json->Find("story");
-  if (story == nullptr || !story->is_string()) return NotASeed(path, "it has no story");
+  if (story == nullptr || !story->is_string()) return reject("it needs a text as its 'story'");
   seed.story = story->AsString();
   if (!ReadExpectation(json->Find("expect"), &seed.expect)) {
-    return NotASeed(path, R"(it has no "expect" such as {"valid": false, "anomaly": "lost"})");
+    return reject(R"(it needs an 'expect' such as {"valid": false, "anomaly": "lost"})");
   }
   if (const Json* failure = json->Find("failure")) {
     seed.failure = SavedFailureFromJson(*failure);
-    if (!seed.failure.has_value()) return NotASeed(path, R"(its "failure" has a missing or invalid field)");
+    if (!seed.failure.has_value()) return reject("its 'failure' has a missing or invalid field");
   }
   absl::StatusOr<RunRecord> record = RecordFromJson(*json);
-  if (!record.ok()) return NotASeed(path, ToStd(record.status().message()));
+  if (!record.ok()) return reject(absl::StrReplaceAll(record.status().message(), {{" in run.json", ""}}));
   seed.record = *std::move(record);
+  const Json* scenario = json->Find("scenario");
+  seed.record.is_edited = scenario != nullptr && *scenario != Json(ChecksumOfScenario(*json->Find("config")));
   MakePathsAbsolute(path, &seed.record);
+  if (!seed.record.other_inputs.empty()) InheritVariables(&seed.record.config);
+  ShowMixedSeedDirectory(path, &seed.record.config);
   return seed;
 }
 
 bool IsSeedFile(const std::string& path) {
   std::error_code ignored;
   return fs::is_regular_file(path, ignored);
-}
-
-absl::StatusOr<std::vector<std::string>> SeedFilesIn(const std::string& directory) {
-  const absl::StatusOr<std::vector<std::string>> names = ListDirectory(directory);
-  if (!names.ok()) return names.status();
-  std::vector<std::string> paths;
-  for (const std::string& name : *names) {
-    if (name[0] != '.' && absl::EndsWith(name, ".json")) {
-      paths.push_back(Concat(directory, absl::EndsWith(directory, "/") ? "" : "/", name));
-    }
-  }
-  if (!paths.empty()) return paths;
-  return absl::NotFoundError(Concat("There is neither a stored run nor a seed file in ", EscapeForTerminal(directory),
-                                    ": give a run directory, or a directory of files that `gyre save` wrote."));
 }
 
 }  // namespace gyre

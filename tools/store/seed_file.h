@@ -4,7 +4,6 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "absl/status/statusor.h"
 #include "tools/store/run_record.h"
@@ -39,7 +38,5 @@ absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path);
 
 // A file and no directory: what is there is to be a seed file.
 bool IsSeedFile(const std::string& path);
-// The seed files of a directory, sorted by name. An error if there are none.
-absl::StatusOr<std::vector<std::string>> SeedFilesIn(const std::string& directory);
 
 }  // namespace gyre

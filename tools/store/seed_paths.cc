@@ -4,15 +4,18 @@
 #include <cstdlib>
 #include <filesystem>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
+#include "tools/resolve/provenance.h"
 #include "tools/run/config_fields.h"
 #include "tools/run/project.h"
 #include "tools/store/private_variables.h"
@@ -25,6 +28,8 @@ namespace fs = std::filesystem;
 // In an argument or an environment variable: the directory of the seed file, and the caller's home directory.
 constexpr std::string_view kHere = "{here}/";
 constexpr std::string_view kHome = "{home}";
+// In front of an installed program: the directory of the caller's PATH that has it.
+constexpr std::string_view kOnPath = "{path}/";
 // A node inherits it from the caller (docs/concepts/how-it-works.md), and another machine's value would not work. The
 // first release also omitted PATH.
 constexpr char kLibraryPath[] = "LD_LIBRARY_PATH";
@@ -64,6 +69,25 @@ void AddCallersVariables(Environment* env) {
   std::sort(env->begin(), env->end());
 }
 
+// Returns `name` if PATH has no such program.
+std::string FindOnPath(const std::string& name) {
+  const absl::StatusOr<std::string> found = ResolveProgram(name, CallersVariable(kPath), "/");
+  std::vector<std::string> ignored;
+  return found.ok() ? BehindShim(*found, &ignored) : name;
+}
+
+// git bisect often runs in a second worktree, with the seed file of the first.
+void MoveToCurrentWorktree(const fs::path& seeds, RunRecord* record) {
+  RunConfig& config = record->config;
+  const std::string tested = config.found_by.directory.empty() ? TestDirectoryOf(config) : config.found_by.directory;
+  const std::string checkout = CheckoutOf(tested.empty() ? seeds.string() : tested);
+  const Relocation move = {{{checkout, CurrentWorktreeOf(checkout)}}};
+  if (move.directories[0].real == checkout) return;
+  for (Program* program : ProgramsOf(config)) *program = move.ToReal(*program);
+  for (std::string* path : PathsOf(record)) *path = move.ToReal(*path);
+  for (std::string* text : TypedTextsOf(&config)) *text = move.ToReal(*text);
+}
+
 }  // namespace
 
 std::vector<std::string*> PathsOf(RunRecord* record) {
@@ -99,10 +123,17 @@ void MakePathsRelative(const std::string& seed_file, RunRecord* record) {
   // A seed file runs with the files and the user of whoever replays it.
   const Relocation relocation = std::exchange(record->config.relocation, {});
   record->config.pack.clear();
-  record->origin.reset();
+  const std::string project = std::exchange(record->origin, {}).value_or(RunOrigin()).project;
+  Relocation shorten;
+  if (IsWithin(home, home)) shorten.directories.push_back({home, std::string(kHome)});
+  if (IsWithin(project, project)) shorten.directories.push_back({project, Concat(kHere, Relative(project, directory))});
+  for (std::string* text : TypedTextsOf(&record->config)) *text = shorten.ToReal(*text);
   for (Program* program : ProgramsOf(record->config)) {
     *program = relocation.WithRealArguments(*program);
-    program->bin = Relative(program->bin, directory);
+    const std::string name = fs::path(program->bin).filename();
+    const bool is_installed =
+        !program->bin.starts_with("/usr/") && !IsInProject(program->bin) && FindOnPath(name) == program->bin;
+    program->bin = is_installed ? Concat(kOnPath, name) : Relative(program->bin, directory);
     program->interpreter.clear();
     for (std::string& arg : program->args) {
       if (arg.starts_with('/') && !IsSystem(arg) && Exists(arg)) arg = Concat(kHere, Relative(arg, directory));
@@ -127,7 +158,8 @@ void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
   // A standalone node leaves it to the kernel to find the interpreter.
   const bool is_standalone = HasNode(record->config, &NodeTraits::is_standalone);
   for (Program* program : ProgramsOf(record->config)) {
-    program->bin = Absolute(program->bin, directory);
+    program->bin = program->bin.starts_with(kOnPath) ? FindOnPath(program->bin.substr(kOnPath.size()))
+                                                     : Absolute(program->bin, directory);
     std::vector<std::string> ignored;
     if (!is_standalone) program->interpreter = InterpreterOf(program->bin, &ignored);
     for (std::string& arg : program->args) arg = expand(arg);
@@ -136,6 +168,10 @@ void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
     AddCallersVariables(&program->env);
   }
   for (std::string* path : PathsOf(record)) *path = Absolute(*path, directory);
+  for (std::string* text : TypedTextsOf(&record->config)) {
+    absl::StrReplaceAll({{ToAbsl(kHere), directory.string() + "/"}, {ToAbsl(kHome), CallersVariable("HOME")}}, text);
+  }
+  MoveToCurrentWorktree(directory, record);
   std::sort(record->manifest.begin(), record->manifest.end());
 }
 

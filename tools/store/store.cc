@@ -1,9 +1,11 @@
 #include "tools/store/store.h"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
 #include <ctime>
 #include <filesystem>
 #include <utility>
@@ -13,6 +15,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/scoped_fd.h"
 #include "tools/run/run_files.h"
 
 namespace gyre {
@@ -130,6 +133,16 @@ absl::Status PointLatest(const std::string& store, const std::string& path) {
     return FileError("replace", link, why);
   }
   return absl::OkStatus();
+}
+
+absl::Status RenameToNewFile(const std::string& temporary, const std::string& path) {
+  if (renameat2(AT_FDCWD, temporary.c_str(), AT_FDCWD, path.c_str(), RENAME_NOREPLACE) == 0) return absl::OkStatus();
+  // NFS lacks that flag. An empty file reserves the name there.
+  const ScopedFd reserved(open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+  if (reserved.valid() && rename(temporary.c_str(), path.c_str()) == 0) return absl::OkStatus();
+  absl::Status status = FileError("create", path, errno);
+  unlink(temporary.c_str());
+  return status;
 }
 
 }  // namespace gyre

@@ -53,4 +53,7 @@ std::string BehindLink(const std::string& place);
 // Makes it point to the run at `path`, a result of Commit.
 absl::Status PointLatest(const std::string& store, const std::string& path);
 
+// Fails if `path` exists, also if another process creates it at the same moment.
+absl::Status RenameToNewFile(const std::string& temporary, const std::string& path);
+
 }  // namespace gyre

@@ -10,15 +10,13 @@
 #include "tools/search/changes.h"
 #include "tools/variants/follower.h"
 #include "tools/variants/misses.h"
+#include "tools/variants/witness.h"
 
 namespace gyre {
 namespace {
 
 constexpr uint64_t kRound = 8;  // one variant of each style
 constexpr uint64_t kEnoughFailures = 6;
-constexpr double kMissProbability = 0.01;
-// Calibration measures the unchanged program. An edit may make the failure rarer.
-constexpr double kShareAfterEdit = 2.0 / 3;
 // The fields of a configuration that a Follower decides, in addition to the time limit.
 constexpr std::string_view kFollowedFields[] = {"operations", "overrides", "faults"};
 
@@ -65,6 +63,7 @@ absl::StatusOr<RunResult> RunVariant(const Variant& variant, RunSurroundings sur
   }
   *report = Json::ObjectOf({{"exercised", HasExercisedScript(variant.config, *result) && !restart.has_value()},
                             {"unreached", restart.has_value() ? restart->node : ""},
+                            {"successes", SuccessesOf(result->simulation.history)},
                             {"missed", Json::Array(missed.begin(), missed.end())},
                             {"length", (result->simulation.end - result->simulation.main_start).ns()},
                             {"followed", follower && has_begun ? FollowedToJson(follower->Followed()) : Json()}});
@@ -73,9 +72,7 @@ absl::StatusOr<RunResult> RunVariant(const Variant& variant, RunSurroundings sur
 
 }  // namespace
 
-FailureGate GateOf(const SavedFailure& failure) {
-  return {.failure = failure.identity, .is_edited = true};
-}
+FailureGate GateOf(const SavedFailure& failure) { return {.failure = failure.identity, .is_edited = true}; }
 
 std::vector<VariantRun> RunVariants(VariantMaker& maker, const std::vector<uint64_t>& numbers, const FailureGate* last,
                                     Trials* trials) {
@@ -94,6 +91,7 @@ std::vector<VariantRun> RunVariants(VariantMaker& maker, const std::vector<uint6
     finished[i] = {numbers[i], trial.summary, std::move(config), passes, !followed.is_null()};
     for (const Json& op : trial.report.Find("missed")->AsArray()) finished[i].missed.insert(op.AsUint());
     finished[i].unreached = trial.report.Find("unreached")->AsString();
+    finished[i].successes = *trial.report.Find("successes");
     finished[i].length = Duration(trial.report.Find("length")->AsInt());
     return last != nullptr && last->IsIn(trial.summary);
   });
@@ -126,17 +124,11 @@ std::vector<VariantRun> Calibrate(const RunConfig& config, uint64_t most, Trials
   return failing;
 }
 
-// By Laplace's rule of succession, the next variant passes with a probability of (passes + 1) / (runs + 2).
-std::optional<uint64_t> PassesNeeded(const SavedFailure& failure) {
-  constexpr uint64_t kLimit = 100'000;
-  if (failure.failing.empty()) return std::nullopt;
-  const auto runs = static_cast<double>(failure.variants);
-  const double passes = runs - kShareAfterEdit * static_cast<double>(failure.failing.size());
-  uint64_t count = 0;
-  for (double all_pass = 1; all_pass > kMissProbability && count < kLimit; ++count) {
-    all_pass *= (passes + static_cast<double>(count) + 1) / (runs + static_cast<double>(count) + 2);
-  }
-  return count;
+uint64_t PassesNeeded(const SavedFailure& failure) {
+  constexpr uint64_t kUnmeasured = 2 * kRound;
+  constexpr uint64_t kMaxVariants = 100;
+  if (failure.failing.empty()) return kUnmeasured;
+  return std::clamp(kEnoughFailures * failure.variants / failure.failing.size(), kRound, kMaxVariants);
 }
 
 }  // namespace gyre

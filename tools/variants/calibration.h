@@ -1,4 +1,4 @@
-// Runs variants, measures how often they fail, and derives how many must pass to show a fix. One thread.
+// Runs variants, measures how often they fail, and derives how many a replay tries. One thread.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +25,8 @@ struct VariantRun {
   std::set<size_t> missed = {};  // as from MissedOperations, and the operation after a MissedRestart
   std::string unreached = {};    // the node of a MissedRestart
   Duration length = {};          // from the start of the main phase to the end of the run
+  Json successes = {};           // as from SuccessesOf
+  std::string name = {};         // in a report: "variant 3"
 };
 // Returns the runs in the given order. It stops after the first one that `last` accepts, if that is given.
 std::vector<VariantRun> RunVariants(VariantMaker& maker, const std::vector<uint64_t>& numbers, const FailureGate* last,
@@ -33,8 +35,7 @@ std::vector<VariantRun> RunVariants(VariantMaker& maker, const std::vector<uint6
 // Sets `variants` and `failing`. A failure that is rare gets more runs, up to `most`. Returns the failing runs.
 std::vector<VariantRun> Calibrate(const RunConfig& config, uint64_t most, Trials* trials, SavedFailure* failure);
 
-// The number of variants that a program with the bug passes with a probability of at most 1%. Returns nullopt if no
-// variant was seen to fail.
-std::optional<uint64_t> PassesNeeded(const SavedFailure& failure);
+// The number of variants of which several would have failed before the change.
+uint64_t PassesNeeded(const SavedFailure& failure);
 
 }  // namespace gyre

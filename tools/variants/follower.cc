@@ -38,13 +38,13 @@ void Follower::Begin(Decisions* decisions) {
 
 void Follower::OnEvent(const Cue& event) {
   for (size_t i = 0; decisions_ == nullptr && i < next_cue_; ++i) {
-    if (event.kind == variant_.cues[i].kind && event.text == variant_.cues[i].text) role_cues_[event.node].insert(i);
+    if (IsEventOf(variant_.cues[i], event)) role_cues_[event.node].insert(i);
   }
   if (next_cue_ == variant_.cues.size() || seen_.has_value() ||
       event.at <= (steps_.empty() ? Duration() : steps_.back()))
     return;
   const Cue& cue = variant_.cues[next_cue_];
-  if (event.kind != cue.kind || event.text != cue.text) return;
+  if (!IsEventOf(cue, event)) return;
   // A reply shows no role, since the client has chosen the node.
   if (cue.kind == Cue::Kind::kReplies || map_.Bind(cue.node, event.node, faults_)) seen_ = event.at;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/faults/active_faults.h"
+#include "sim/faults/fault_names.h"
 #include "tools/search/changes.h"
 #include "tools/variants/cues.h"
 #include "tools/variants/node_map.h"
@@ -64,15 +65,15 @@ void AddRoom(const RunConfig& config, Draw& draw, std::vector<TimeGap>* gaps) {
 }
 
 // `outage` has the gaps from the start of a fault until no fault is active. A user's test may rightly fail if that
-// lasts longer than any fault that it was written for.
-void SetOutageLength(const RunConfig& config, Duration extra, std::span<TimeGap> outage) {
+// lasts longer than any fault that it was written for. So may any program after a fault from a file.
+void SetOutageLength(const RunConfig& config, Duration extra, bool is_limited, std::span<TimeGap> outage) {
   Duration saved;
   Duration length;
   for (const TimeGap& gap : outage) {
     saved = saved + gap.saved;
     length = length + gap.length;
   }
-  if (HasUsersTest(config)) {
+  if (is_limited) {
     const Duration drawn = config.nemesis.interval.has_value() ? *config.nemesis.interval * 2 : kLongestDrawnFault;
     const Duration limit = HasFaultsByHand(config) ? saved : std::max(saved, drawn);
     for (TimeGap& gap : outage) gap.length = length > limit ? gap.saved : gap.length;
@@ -80,6 +81,19 @@ void SetOutageLength(const RunConfig& config, Duration extra, std::span<TimeGap>
   }
   TimeGap& widest = *std::ranges::max_element(outage, {}, &TimeGap::saved);
   widest.length = widest.length + extra;
+}
+
+// Only the last fault gets a wait, so that a long scenario stays cheap.
+void WaitAfterFaults(Duration wait, Variant* variant) {
+  const RunConfig& config = variant->config;
+  if (!config.script.has_value() || config.script->main.empty()) return;
+  const std::vector<ScriptedOp>& ops = config.script->main;
+  Duration healed;
+  for (const Fault& fault : config.faults) {
+    if (fault.at <= ops.back().at && !HasFaultAt(config, fault.at)) healed = fault.at;
+  }
+  const auto next = std::ranges::lower_bound(ops, healed, {}, &ScriptedOp::at);
+  if (!HasFaultAt(config, next->at)) InsertWait(next - ops.begin(), wait, variant);
 }
 
 }  // namespace
@@ -102,24 +116,40 @@ void InsertWait(size_t op, Duration wait, Variant* variant) {
 }
 
 Duration LongestWaitAt(const RunConfig& config, Duration time, Duration length) {
-  if (!MayWaitAt(config, time)) return {};
+  if (!MayWaitAt(config, time) || (HasFaultsByHand(config) && HasFaultAt(config, time))) return {};
   // A run ends after its recovery check, so its length covers the slowest restart.
   const Duration rounded_up = Seconds((length.ns() + Seconds(1).ns() - 1) / Seconds(1).ns());
   return std::max(Milliseconds(kMaxExtensionMs), HasFaultAt(config, time) ? Duration() : rounded_up);
 }
 
+bool AllowsAnyOutage(const RunConfig& config, const Failure& failure) {
+  constexpr std::string_view kMayBeTimeouts[] = {"assertion",   "availability", "exit",
+                                                 "no-recovery", "restart",      "signal"};
+  const auto is_outage = [](const Fault& fault) {
+    const std::string_view name = NemesisOf(fault).name;
+    return name == nemesis_name::kKill || name == nemesis_name::kRestart ||
+           (name == nemesis_name::kPartition && fault.kind != "by-hand");
+  };
+  return !HasUsersTest(config) && std::ranges::count(kMayBeTimeouts, failure.anomaly) == 0 &&
+         std::ranges::all_of(config.faults, is_outage);
+}
+
 void Retime(Timing timing, Draw& draw, Variant* variant) {
   RunConfig& config = variant->config;
+  if (timing == Timing::kSettled) return WaitAfterFaults(Seconds(draw.Between(6, 12)), variant);
   std::vector<TimeGap> gaps = GapsOf(*variant);
   if (timing == Timing::kRoomy) AddRoom(config, draw, &gaps);
   for (TimeGap& gap : gaps) {
     if (timing == Timing::kJittered) gap.length = std::max(gap.saved / 100 * draw.Between(75, 133), Nanoseconds(1));
   }
-  const Duration extra = timing == Timing::kLongFaults ? Milliseconds(draw.Between(1000, kMaxExtensionMs)) : Duration();
+  const Duration extra = timing == Timing::kLongFaults ? Milliseconds(draw.Between(1000, kMaxExtensionMs))
+                         : timing == Timing::kOutages  ? Seconds(draw.Between(12, 20))
+                                                       : Duration();
   for (auto from = gaps.begin();
        (from = std::ranges::find(from, gaps.end(), true, &TimeGap::has_fault)) != gaps.end();) {
     const auto to = std::ranges::find(from, gaps.end(), false, &TimeGap::has_fault);
-    SetOutageLength(config, extra, {from, to});
+    SetOutageLength(config, extra, timing != Timing::kOutages && (HasUsersTest(config) || HasFaultsByHand(config)),
+                    {from, to});
     from = to;
   }
   std::vector<Duration> starts = {Duration()};

@@ -12,7 +12,13 @@ enum class Timing : uint8_t {
   kJittered,    // each gap is up to a third longer or shorter
   kRoomy,       // gaps are up to twice as long, and operations come a little later
   kLongFaults,  // each fault lasts seconds longer
+  kOutages,     // each fault outlasts a retry loop, even a fault from a file
+  kSettled,     // operations wait for seconds after each fault, for a program that is slow to serve again
 };
+
+// Whether a correct program keeps its data safe however long the faults last. A pause may break a lease, and a crash or
+// a failed test may be a documented timeout.
+bool AllowsAnyOutage(const RunConfig& config, const Failure& failure);
 
 void Retime(Timing timing, Draw& draw, Variant* variant);
 

@@ -21,9 +21,9 @@ struct VariantStyle {
   bool frees_decisions = false;  // those that the shrinker has pinned are drawn again
 };
 constexpr VariantStyle kStyles[] = {
-    {true, Timing::kSaved},       {true, Timing::kRoomy},        {false, Timing::kLongFaults},
-    {true, Timing::kJittered},    {false, Timing::kRoomy, true}, {true, Timing::kLongFaults, true},
-    {true, Timing::kRoomy, true}, {false, Timing::kSaved, true},
+    {true, Timing::kSaved},    {true, Timing::kRoomy},        {false, Timing::kLongFaults},
+    {true, Timing::kJittered}, {false, Timing::kRoomy, true}, {true, Timing::kOutages, true},
+    {true, Timing::kSettled},  {false, Timing::kSaved, true},
 };
 
 bool IsOfDelayedThread(const Decision& decision) {
@@ -70,8 +70,15 @@ Variant VariantMaker::Make(uint64_t number) {
 }
 
 Variant VariantMaker::MakeWithoutWaits(uint64_t number) {
-  if (HasNode(config_, &NodeTraits::takes_aimed_pauses)) return {aimer_.ConfigOf(config_.seed + number)};
-  const VariantStyle style = number == 0 ? kStyles[0] : kStyles[(number - 1) % std::size(kStyles)];
+  if (HasNode(config_, &NodeTraits::takes_aimed_pauses)) {
+    // Seeds that share a runner's start also share its random numbers.
+    Variant fresh = {aimer_.ConfigOf(config_.seed + number)};
+    if (number > 0 && fresh.config.runner_start.loads > 0) fresh.config.runner_start.seed = fresh.config.seed + 1;
+    return fresh;
+  }
+  VariantStyle style = number == 0 ? kStyles[0] : kStyles[(number - 1) % std::size(kStyles)];
+  if (style.timing == Timing::kOutages && !AllowsAnyOutage(config_, failure_.identity))
+    style.timing = Timing::kLongFaults;
   Variant variant = {config_};
   RunConfig& config = variant.config;
   Draw draw(config_.seed, "variant", number);

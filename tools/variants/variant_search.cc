@@ -2,19 +2,26 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "sim/base/check.h"
+#include "sim/base/concat.h"
 #include "sim/clients/recovery.h"
 #include "tools/base/interrupt.h"
 #include "tools/run/cores.h"
 #include "tools/run/run_script.h"
 #include "tools/search/changes.h"
+#include "tools/search/listing_run.h"
 #include "tools/variants/waits.h"
+#include "tools/variants/witness.h"
 
 namespace gyre {
 namespace {
+
+constexpr char kOriginalRun[] = "the run before shrinking";
 
 // The deadline only guards against variants that hang, and against a hundred runs of a slow system.
 Trials::Clock::time_point DeadlineOf(uint64_t count, const VariantSearchOptions& options) {
@@ -50,146 +57,210 @@ std::vector<uint64_t> OrderOf(const SavedFailure& failure, size_t count) {
 // A Follower's run and its plain configuration have the same events. If they should ever differ, gyre has no run to
 // show, and the search goes on.
 bool IsRepeatable(const VariantRun& run, Trials* trials) {
-  const auto fails = [&](const Trial& trial) { return MatchOf(run.summary.failure, trial.summary) == FailureMatch::kSame; };
+  const auto fails = [&](const Trial& trial) {
+    return MatchOf(run.summary.failure, trial.summary) == FailureMatch::kSame;
+  };
   return !run.was_followed || trials->First(1, [&](size_t) { return run.config; }, fails).has_value();
 }
 
-// The variants of a search run twice if the changed program is too slow for a saved operation.
-class VariantRounds {
+// A suite has other flaky tests, and a scenario of a few operations says nothing about availability.
+bool IsDecisive(const VariantRun& different) {
+  const std::string& anomaly = different.summary.failure.anomaly;
+  return !HasUsersTest(different.config) && anomaly != "availability" && anomaly != kNoRecovery &&
+         anomaly != ToString(EndReason::kSetupFailed);
+}
+
+class FailureSearch {
  public:
-  // All are borrowed. `count` variants must pass. With `is_count_fixed`, a round has `count` runs in total.
-  VariantRounds(const RunConfig* config, const SavedFailure* saved, uint64_t count, bool is_count_fixed,
+  // All are borrowed.
+  FailureSearch(const RunConfig* config, const SavedFailure* saved, const VariantSearchOptions* options,
                 VariantSearch* search)
-      : config_(*config), saved_(*saved), count_(count), is_count_fixed_(is_count_fixed), search_(*search) {}
+      : config_(*config), saved_(*saved), options_(*options), search_(*search) {}
 
-  void RunAsSaved(Trials* trials) {
-    const bool follows =
-        (!saved_.cues.empty() || !saved_.messages.empty()) && !HasNode(config_, &NodeTraits::takes_aimed_pauses);
-    if (follows) plain_ = RunVariantZero(trials);
-    RunRound(plain_, trials);
+  void Run() {
+    const std::unique_ptr<Trials> trials = MakeTrials(2 * count_);
+    const bool follows = !saved_.cues.empty() || !saved_.messages.empty();
+    if (follows || is_command_) plain_ = RunVariantZero(trials.get());
+    RunRound(plain_, trials.get());
+    if (has_missed_ && !is_decided() && !is_cut_short_) RunWithWaits();
+    if (!is_decided() && !is_command_) RunFreshSeeds();
+    if (is_decided() || Interrupted()) return;
+    search_.not_exercised = WhyNotExercised();
+    if (search_.doubt.empty()) search_.doubt = WhyWeak();
   }
-
-  bool MayNeedWaits() const { return has_missed_ && !search_.same && !search_.different && !search_.is_cut_short; }
-
-  void RunWithWaits(Trials* trials) {
-    if (plain_.empty()) plain_ = RunVariantZero(trials);
-    const std::optional<Waits> waits = plain_.empty() ? std::nullopt : FindWaits(config_, plain_[0], maker_, trials);
-    if (waits.has_value() && waits->empty()) return;
-    passes_ = 0;
-    search_.is_cut_short = !waits.has_value();
-    if (!waits.has_value()) return;
-    for (const auto& [op, wait] : *waits) search_.wait = search_.wait + wait;
-    search_.unreached.clear();
-    maker_.set_waits(*waits);
-    RunRound(RunVariantZero(trials), trials);
-  }
-
-  // The passes that count as evidence.
-  uint64_t passes() const { return passes_; }
 
  private:
+  bool is_decided() const { return search_.same || search_.is_in_saved_test; }
+
+  std::unique_ptr<Trials> MakeTrials(uint64_t runs) { return MakeTrials(DeadlineOf(runs, options_)); }
+  std::unique_ptr<Trials> MakeTrials(Trials::Clock::time_point deadline) {
+    auto trials = std::make_unique<Trials>(options_.pool, deadline);
+    trials->describe = options_.describe;
+    trials->progress = [this, own = trials.get(), before = search_.tried + search_.pauses.runs] {
+      options_.progress(before + own->runs());
+    };
+    return trials;
+  }
+
+  // The variants run a second time if the changed program is too slow for a saved operation.
+  void RunWithWaits() {
+    constexpr uint64_t kRunsToFindWaits = 40;  // only sets the deadline
+    const std::unique_ptr<Trials> trials = MakeTrials(2 * count_ + kRunsToFindWaits);
+    if (plain_.empty()) plain_ = RunVariantZero(trials.get());
+    const std::optional<Waits> waits =
+        plain_.empty() ? std::nullopt : FindWaits(config_, plain_[0], maker_, trials.get());
+    is_cut_short_ = !waits.has_value();
+    if (is_cut_short_ || waits->empty()) return;
+    passes_ = 0;
+    for (const auto& [op, wait] : *waits) search_.wait = search_.wait + wait;
+    unreached_.clear();
+    maker_.set_waits(*waits);
+    RunRound(RunVariantZero(trials.get()), trials.get());
+  }
+
   std::vector<VariantRun> RunVariantZero(Trials* trials) { return RunVariants(maker_, {0}, nullptr, trials); }
 
   // Calibration cannot measure variant 0, which repeats the saved run on an unchanged program. So it is an `extra`,
   // whose pass does not count.
   void RunRound(std::vector<VariantRun> extra, Trials* trials) {
     // A variant that checks nothing is replaced, unless the user has set the number.
-    const uint64_t limit = is_count_fixed_ ? count_ - extra.size() : 2 * count_;
+    const uint64_t limit = options_.count ? count_ - (is_command_ ? 0 : extra.size()) : 2 * count_;
     Tally(std::move(extra), trials);
     const std::vector<uint64_t> order = OrderOf(saved_, limit);
-    for (uint64_t next = 0; !search_.same && next < limit && passes_ < count_ && !search_.is_cut_short;) {
+    for (uint64_t next = 0; !is_decided() && next < limit && passes_ < count_ && !is_cut_short_;) {
       const auto from = order.begin() + static_cast<ptrdiff_t>(next);
       const uint64_t size = std::min(count_ - passes_, limit - next);
-      const uint64_t before = search_.tried;
-      const uint64_t unrepeated = search_.unrepeated;
-      passes_ += Tally(RunVariants(maker_, {from, from + static_cast<ptrdiff_t>(size)}, &failure_, trials), trials);
-      search_.is_cut_short = !search_.same && search_.unrepeated == unrepeated && search_.tried - before < size;
-      next += search_.tried - before;
-      if (search_.different.has_value()) break;
+      std::vector<VariantRun> runs = RunVariants(maker_, {from, from + static_cast<ptrdiff_t>(size)}, &gate_, trials);
+      is_cut_short_ = runs.size() < size && (runs.empty() || !gate_.IsIn(runs.back().summary));
+      next += runs.size();
+      passes_ += Tally(std::move(runs), trials);
+      if (search_.is_decisive) break;
     }
+    error_.Update(trials->failure());
   }
 
   // Returns the number of passes.
   uint64_t Tally(std::vector<VariantRun> runs, Trials* trials) {
     const uint64_t before = search_.passed;
     for (VariantRun& run : runs) {
-      run.number = ++search_.tried;
+      const bool is_original = is_command_ && run.number == 0;
+      search_.has_original = search_.has_original || is_original;
+      if (!is_original) run.number = ++search_.tried;
+      run.name = is_original ? kOriginalRun : Concat("variant ", run.number);
       has_missed_ = has_missed_ || !run.missed.empty();
-      if (!run.unreached.empty()) search_.unreached = run.unreached;
-      const bool is_invalid = run.summary.valid == Validity::kInvalid;
-      const bool is_shown = failure_.IsIn(run.summary) || (is_invalid && !search_.different);
+      if (!run.unreached.empty()) unreached_ = run.unreached;
+      if (run.passes && !is_original) ++search_.passed;
+      const bool is_shown = gate_.IsIn(run.summary) || (run.summary.valid == Validity::kInvalid && !search_.different);
       if (is_shown && !IsRepeatable(run, trials)) {
-        ++search_.unrepeated;
-      } else if (failure_.IsIn(run.summary)) {
-        search_.same = std::move(run);
-      } else if (is_invalid) {
-        if (!search_.different || (!IsDecisive(*search_.different) && IsDecisive(run))) {
-          search_.different = std::move(run);
-        }
-      } else if (run.passes) {
-        ++search_.passed;
-        if (!search_.passing.has_value()) search_.passing = std::move(run);
+        has_unrepeated_ = true;
+      } else {
+        Add(run, IsDecisive(run));
       }
     }
     return search_.passed - before;
   }
 
+  void RunFreshSeeds() {
+    constexpr std::chrono::minutes kLongestSearch(15);  // only guards against a run that hangs
+    const std::unique_ptr<Trials> trials =
+        MakeTrials(options_.count ? Trials::Clock::time_point::max() : Trials::Clock::now() + kLongestSearch);
+    const std::vector<RunConfig> configs = options_.runs_of_test(options_.count.value_or(needed_seeds_));
+    for (VariantRun& run : options_.fresh_seeds->Run(configs, saved_.identity, !options_.count, trials.get())) {
+      const bool is_fresh = std::exchange(search_.has_original, true);
+      run.name = is_fresh ? Concat("fresh seed ", ToString(SeedOf(run.config))) : kOriginalRun;
+      search_.fresh += is_fresh ? 1 : 0;
+      search_.fresh_passed += is_fresh && run.passes ? 1 : 0;
+      Add(run, false);
+    }
+    error_.Update(trials->failure());
+  }
+
+  // Another failure decides only if `may_decide`, or if it is in the saved test.
+  void Add(const VariantRun& run, bool may_decide) {
+    const FailureMatch match = MatchOf(saved_.identity, run.summary, true);
+    const bool is_in_test = match == FailureMatch::kSameTest;
+    if (match == FailureMatch::kSame) {
+      search_.same = run;
+    } else if (run.summary.valid == Validity::kInvalid) {
+      const auto rank = std::pair(is_in_test, is_in_test || may_decide);
+      if (search_.different && rank <= std::pair(search_.is_in_saved_test, search_.is_decisive)) return;
+      search_.different = run;
+      std::tie(search_.is_in_saved_test, search_.is_decisive) = rank;
+    } else if (run.summary.valid == Validity::kValid) {
+      witness_.Add(run.successes);
+      if (!search_.passing.has_value()) search_.passing = run;
+    }
+  }
+
+  std::string WhyNotExercised() {
+    if (!error_.ok()) return Concat("a run could not be made (", error_.message(), ")");
+    if (has_unrepeated_) return "a variant failed, but its replay did not";
+    if (const std::string& test = saved_.identity.listed_test; !saved_.identity.test.empty()) {
+      const TestList list = test.empty() ? TestList() : RunAndListTests(config_).tests;
+      if (list.empty()) search_.doubt = Concat("the test runner does not show whether ", saved_.identity.test, " ran");
+      if (!list.empty() && !list.HasRun(test)) {
+        return Concat("the test ", saved_.identity.test,
+                      TestList{list.skipped}.HasRun(test) ? " was skipped" : " did not run");
+      }
+    }
+    if (!unreached_.empty() && 2 * passes_ < std::min(count_, search_.tried)) {
+      return Concat(unreached_,
+                    " refused every connection after its restart, so the test did not check the restarted node");
+    }
+    return search_.passing.has_value() ? witness_.Missing() : "no other run was valid";
+  }
+
+  std::string WhyWeak() const {
+    const uint64_t seeds = is_command_ ? search_.passed : search_.fresh_passed;
+    if (search_.different.has_value()) return "the other failure may hide the saved one";
+    if (is_cut_short_) return "time ran out";
+    if (seeds < FreshSeedsNeeded(config_.found_by, 1))
+      return Concat("only ", seeds, " of the ", needed_seeds_, " seeds that gyre aims for have passed");
+    return "";
+  }
+
   const RunConfig& config_;
   const SavedFailure& saved_;
-  const uint64_t count_;
-  const bool is_count_fixed_;
+  const VariantSearchOptions& options_;
   VariantSearch& search_;
-  const FailureGate failure_ = GateOf(saved_);
+  const bool is_command_ = HasNode(config_, &NodeTraits::takes_aimed_pauses);  // its variants are fresh seeds
+  const uint64_t needed_seeds_ = FreshSeedsNeeded(config_.found_by);
+  const uint64_t count_ = options_.count.value_or(std::max(PassesNeeded(saved_), is_command_ ? needed_seeds_ : 0));
+  const FailureGate gate_ = GateOf(saved_);
   VariantMaker maker_{&config_, &saved_};
+  WitnessCheck witness_{saved_.identity, config_};
   std::vector<VariantRun> plain_;  // variant 0 without waits, if it has run
-  uint64_t passes_ = 0;
-  bool has_missed_ = false;  // a variant has missed a saved operation
+  uint64_t passes_ = 0;            // of the last round
+  std::string unreached_;          // as in VariantRun, from the last round
+  bool has_missed_ = false;        // a variant has missed a saved operation
+  bool has_unrepeated_ = false;    // a run failed with a Follower, but not without
+  bool is_cut_short_ = false;
+  absl::Status error_;
 };
 
 }  // namespace
 
 VariantSearch SearchVariants(const Recorded& recorded, RunConfig config, const VariantSearchOptions& options) {
+  constexpr uint64_t kRunsToMovePauses = 24;  // only sets the deadline
   CHECK(recorded.failure.has_value());
-  const SavedFailure& saved = *recorded.failure;
-  const FailureGate failure = GateOf(saved);
-  const std::optional<uint64_t> needed = PassesNeeded(saved);
-  const uint64_t count = options.count.value_or(std::min(needed.value_or(kUnmeasuredVariants), kMaxDefaultVariants));
   VariantSearch search;
-  if (count == 0) return search;
-  Unpin();
-  // Moved pauses and variants get half of the time each.
-  const bool has_pauses = config.thread_schedule == kLateSchedule;
-  Trials trials(options.pool, DeadlineOf(has_pauses ? 2 * std::max(count, kUnmeasuredVariants) : 2 * count, options));
-  trials.describe = options.describe;
-  trials.progress = [&] { options.progress(trials.runs()); };
-  trials.BeginPhase(0.5);
-  search.pauses = SearchMovedPauses(recorded.record, config, failure, &trials);
-  if (search.pauses.failing.has_value()) {
-    search.same = {.summary = search.pauses.summary, .config = *search.pauses.failing};
+  if (options.count == 0) {
+    search.doubt = "one run can pass although the bug is still there";
     return search;
   }
-  trials.BeginPhase(1);
-  config = WithScript(std::move(config));
-  VariantRounds rounds(&config, &saved, count, options.count.has_value(), &search);
-  rounds.RunAsSaved(&trials);
-  search.error = trials.failure();
-  if (rounds.MayNeedWaits()) {
-    constexpr uint64_t kRunsToFindWaits = 40;  // only sets the deadline
-    Trials more(options.pool, DeadlineOf(2 * count + kRunsToFindWaits, options));
-    more.describe = options.describe;
-    more.progress = [&] { options.progress(trials.runs() + more.runs()); };
-    rounds.RunWithWaits(&more);
-    search.error.Update(more.failure());
+  Unpin();
+  Trials trials(options.pool, DeadlineOf(kRunsToMovePauses, options));
+  trials.describe = options.describe;
+  trials.progress = [&] { options.progress(trials.runs()); };
+  search.pauses = SearchMovedPauses(recorded.record, config, GateOf(*recorded.failure), &trials);
+  if (search.pauses.failing.has_value()) {
+    search.same = {
+        .summary = search.pauses.summary, .config = *search.pauses.failing, .name = "a run with a moved pause"};
+    return search;
   }
-  search.is_strong =
-      needed && rounds.passes() >= *needed && !search.same && !search.different && search.unrepeated == 0;
+  config = WithScript(std::move(config));
+  FailureSearch(&config, &*recorded.failure, &options, &search).Run();
   return search;
-}
-
-bool IsDecisive(const VariantRun& different) {
-  const std::string& anomaly = different.summary.failure.anomaly;
-  return !HasUsersTest(different.config) && anomaly != "availability" && anomaly != kNoRecovery &&
-         anomaly != ToString(EndReason::kSetupFailed);
 }
 
 }  // namespace gyre

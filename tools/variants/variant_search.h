@@ -5,45 +5,46 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "tools/store/recorded.h"
 #include "tools/variants/calibration.h"
+#include "tools/variants/fresh_seeds.h"
 #include "tools/variants/moved_pauses.h"
 
 namespace gyre {
 
-inline constexpr uint64_t kUnmeasuredVariants = 20;
-inline constexpr uint64_t kMaxDefaultVariants = 100;
-
 struct VariantSearch {
-  // `number` is the position in the search, from 1. It is 0 for a moved pause.
   std::optional<VariantRun> same;       // has the saved failure
-  std::optional<VariantRun> different;  // the first one that fails in another way
+  std::optional<VariantRun> different;  // the most telling run that fails in another way
+  bool is_in_saved_test = false;        // `different` fails in the saved test
+  bool is_decisive = false;             // `different` shows that the program is wrong in the saved scenario or test
   std::optional<VariantRun> passing;    // the first one
   PauseSearch pauses;
+  // Variants. Those of `gyre run` are fresh seeds as well.
   uint64_t tried = 0;
   uint64_t passed = 0;
-  uint64_t unrepeated = 0;  // failed with a Follower, but not without
-  bool is_strong = false;   // a program with the bug would almost certainly have failed
-  Duration wait;            // the sum of the waits in the last round of variants
-  std::string unreached;    // as in VariantRun, from the last round
-  bool is_cut_short = false;
-  absl::Status error;  // why a variant could not run
+  Duration wait;              // the sum of the waits in the last round
+  bool has_original = false;  // the run before shrinking was repeated
+  uint64_t fresh = 0;
+  uint64_t fresh_passed = 0;
+  // Clauses; empty if they do not apply.
+  std::string not_exercised;  // why nothing is proven
+  std::string doubt;          // why a pass is weak evidence
 };
 
 struct VariantSearchOptions {
   JobOptions pool;
-  std::optional<uint64_t> count;  // nullopt: as many as the calibration calls for
+  std::optional<uint64_t> count;  // of variants, and of fresh seeds; nullopt: from the saved measurements
   double wall_seconds = 0;        // of the replay
   Describer describe = nullptr;
   std::function<void(uint64_t runs)> progress = [](uint64_t) {};
+  // The original run, and that many fresh seeds.
+  std::function<std::vector<RunConfig>(uint64_t count)> runs_of_test = nullptr;
+  FreshSeeds* fresh_seeds = nullptr;  // borrowed
 };
 
 // `config` is the replay of `recorded`. REQUIRES: recorded.failure.
 VariantSearch SearchVariants(const Recorded& recorded, RunConfig config, const VariantSearchOptions& options);
-
-// Whether a different failure of a variant shows that the program is wrong. A suite has other flaky tests, and a
-// scenario of a few operations says nothing about availability.
-bool IsDecisive(const VariantRun& different);
 
 }  // namespace gyre

@@ -22,9 +22,9 @@ std::string PathOf(const FilePtr& directory, const std::string& name) {
   return absl::StrCat("/proc/self/fd/", directory->handle.get(), "/", name);
 }
 
-class Failure {
+class PowerCut {
  public:
-  Failure(ChangeLog& log, int64_t now, DecideLoss decide) : log_(log), now_(now), decide_(decide) {}
+  PowerCut(ChangeLog& log, int64_t now, DecideLoss decide) : log_(log), now_(now), decide_(decide) {}
 
   PowerLoss Run();
 
@@ -53,7 +53,7 @@ class Failure {
 };
 
 // What was written to mapped files without calls, as writes of a page each: later than all others, as far as is known.
-void Failure::AddMappedChanges() {
+void PowerCut::AddMappedChanges() {
   for (const FilePtr& file : log_.Files()) {
     if (!file->on_disk.valid()) continue;
     const int live = file->handle.get(), image = file->on_disk.get();
@@ -84,7 +84,7 @@ void Failure::AddMappedChanges() {
 }
 
 // All that was changed before some moment survives, and nothing else.
-void Failure::KeepMoment() {
+void PowerCut::KeepMoment() {
   std::vector<uint64_t> pending;
   for (const NameChange& change : log_.names()) pending.push_back(change.number);
   for (const FilePtr& file : log_.Files()) {
@@ -101,7 +101,7 @@ void Failure::KeepMoment() {
 }
 
 // The journal is written in order: names, sizes and holes.
-void Failure::KeepJournal() {
+void PowerCut::KeepJournal() {
   std::vector<uint64_t> pending;
   for (const NameChange& change : log_.names()) pending.push_back(change.number);
   for (const FilePtr& file : log_.Files()) {
@@ -119,7 +119,7 @@ void Failure::KeepJournal() {
 }
 
 // Each directory is written by itself.
-void Failure::KeepDirectories() {
+void PowerCut::KeepDirectories() {
   std::vector<FilePtr> directories;
   for (const NameChange& change : log_.names()) {
     if (std::find(directories.begin(), directories.end(), change.to_directory) == directories.end()) {
@@ -139,7 +139,7 @@ void Failure::KeepDirectories() {
 
 // A change goes with an earlier one that is lost if both concern one file or directory: what is in a directory that was
 // never made, for one.
-void Failure::LoseDependents() {
+void PowerCut::LoseDependents() {
   std::set<const ChangedFile*> lost;
   for (NameChange& change : log_.names()) {
     const FilePtr concerned[] = {change.to_directory, change.from_directory, change.file, change.replaced};
@@ -167,7 +167,7 @@ Json FactsOf(const NameChange& change) {
   CHECK(false);
 }
 
-void Failure::TakeNamesBack() {
+void PowerCut::TakeNamesBack() {
   constexpr size_t kMostNamed = 3;
   size_t lost = 0;
   std::deque<NameChange>& names = log_.names();
@@ -179,7 +179,7 @@ void Failure::TakeNamesBack() {
   if (lost > kMostNamed) loss_.lost.push_back(Json::ObjectOf({{"what", "lost-names"}, {"count", lost - kMostNamed}}));
 }
 
-void Failure::TakeBack(NameChange& change) {
+void PowerCut::TakeBack(NameChange& change) {
   const int to = change.to_directory->handle.get();
   switch (change.kind) {
     case NameChange::Kind::kMade: {
@@ -200,7 +200,7 @@ void Failure::TakeBack(NameChange& change) {
   if (change.replaced != nullptr) GiveName(*change.replaced, to, change.to);
 }
 
-void Failure::GiveName(ChangedFile& file, int directory, const std::string& name) {
+void PowerCut::GiveName(ChangedFile& file, int directory, const std::string& name) {
   const std::string path = absl::StrCat("/proc/self/fd/", file.handle.get());
   const bool is_directory = S_ISDIR(file.status.st_mode);
   if (!is_directory && linkat(AT_FDCWD, path.c_str(), directory, name.c_str(), AT_SYMLINK_FOLLOW) == 0) return;
@@ -211,7 +211,7 @@ void Failure::GiveName(ChangedFile& file, int directory, const std::string& name
   loss_.made_again.emplace_back(before, file.status.st_ino);
 }
 
-bool Failure::MakeAgain(ChangedFile& file, int directory, const std::string& name) {
+bool PowerCut::MakeAgain(ChangedFile& file, int directory, const std::string& name) {
   const mode_t mode = file.status.st_mode;
   int flags = O_PATH | O_NOFOLLOW | O_CLOEXEC;
   if (S_ISDIR(mode)) {
@@ -235,7 +235,7 @@ bool Failure::MakeAgain(ChangedFile& file, int directory, const std::string& nam
 }
 
 // How many bytes of each change are on disk, as TakeBack takes it.
-std::vector<uint64_t> Failure::ChooseData(const ChangedFile& file) {
+std::vector<uint64_t> PowerCut::ChooseData(const ChangedFile& file) {
   const std::deque<DataChange>& changes = file.changes;
   std::vector<uint64_t> kept(changes.size(), kAllBytes);
   std::vector<size_t> pending;
@@ -268,7 +268,7 @@ std::vector<uint64_t> Failure::ChooseData(const ChangedFile& file) {
 constexpr size_t kMostFiles = 8;
 
 // `lost`: for each change the first byte that is lost of it.
-void Failure::Tell(const ChangedFile& file, const std::vector<uint64_t>& lost) {
+void PowerCut::Tell(const ChangedFile& file, const std::vector<uint64_t>& lost) {
   size_t unsynced = 0, pending = 0, synced = 0;
   bool last = true;  // the lost ones are the newest
   for (size_t i = 0; i < lost.size(); ++i) {
@@ -294,7 +294,7 @@ void Failure::Tell(const ChangedFile& file, const std::vector<uint64_t>& lost) {
   loss_.lost.push_back(std::move(facts));
 }
 
-void Failure::LoseData(ChangedFile& file) {
+void PowerCut::LoseData(ChangedFile& file) {
   struct stat status;
   if (file.changes.empty() || fstat(file.handle.get(), &status) != 0 || status.st_nlink == 0) return;
   std::vector<uint64_t> lost;
@@ -313,7 +313,7 @@ void Failure::LoseData(ChangedFile& file) {
   if (!IsCache(file.name) && ++files_ <= kMostFiles) Tell(file, lost);
 }
 
-PowerLoss Failure::Run() {
+PowerLoss PowerCut::Run() {
   log_.Settle(now_);
   AddMappedChanges();
   switch (log_.model()) {
@@ -343,6 +343,6 @@ bool IsCache(std::string_view name) {
   return name == "__pycache__" || name.find(".pyc") != std::string_view::npos;
 }
 
-PowerLoss CutPower(ChangeLog& log, int64_t now, DecideLoss decide) { return Failure(log, now, decide).Run(); }
+PowerLoss CutPower(ChangeLog& log, int64_t now, DecideLoss decide) { return PowerCut(log, now, decide).Run(); }
 
 }  // namespace gyre

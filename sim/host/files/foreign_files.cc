@@ -29,7 +29,8 @@ std::vector<ForeignFile> FindForeignFiles(const std::string& directory) {
       auto& [path, status] = all.emplace_back(ForeignFile{Concat(parent, "/", name)});
       const std::string absolute = Concat(directory, "/", path);
       if (lstat(absolute.c_str(), &status) != 0 || (status.st_uid == geteuid() && status.st_gid == getegid())) continue;
-      const bool fits = S_ISDIR(status.st_mode) || (S_ISREG(status.st_mode) && bytes + status.st_size < kMaxCopiedBytes);
+      const bool fits =
+          S_ISDIR(status.st_mode) || (S_ISREG(status.st_mode) && bytes + status.st_size < kMaxCopiedBytes);
       if (!fits || access(absolute.c_str(), R_OK | W_OK) != 0) continue;
       bytes += status.st_size;
       for (std::string each = path; each != "."; each.resize(each.rfind('/'))) needed.insert(each);

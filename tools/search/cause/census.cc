@@ -36,6 +36,7 @@ bool ReadCensus(const Json& json, Census* census) {
 
 std::string OptionsOf(RunConfig config) {
   config.seed = 0;
+  config.found_by = {};
   config.faults.clear();  // drawn from the seed
   return DigestOf(ConfigToJson(config).Dump()).Hex();
 }

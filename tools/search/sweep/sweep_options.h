@@ -31,6 +31,9 @@ struct SweepOptions {
   JobOptions pool;
   StoreOptions place;
   ReportOptions report;
+  bool redact = Option(&redact, false, {.name = "redact",
+                                        .help = "Quote no output of programs in the JUnit report",
+                                        .page = HelpPage::kReports});
   VariationOptions variation;
   std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
                                                 .takes = "N",

@@ -59,6 +59,7 @@ RunConfig VariedRuns::At(uint64_t seed) const {
     CHECK_THAT(varied.ok(), "a range with valid ends contains an invalid value");
     config = *std::move(varied);
     config.seeds_per_start = config_.seeds_per_start;  // a sweep may have turned it off
+    config.found_by = config_.found_by;
   }
   config.seed = seed;
   config.is_varied = varies();

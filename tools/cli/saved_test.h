@@ -1,0 +1,26 @@
+// The test that found a run (FoundBy), as the current checkout defines it. These functions change the process's
+// directory and environment while they run. One thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "tools/resolve/stack.h"
+#include "tools/run/config.h"
+
+namespace gyre {
+
+// Runs the `prepare` command of each file's test, and each command once. A file without a test gets the command of the
+// test `default`. A file that cannot be read is left to its replay.
+absl::Status PrepareSeedFiles(const std::vector<std::string>& paths);
+
+// The same scenario with the programs, arguments and environment variables that gyre.toml has now.
+absl::StatusOr<RunConfig> WithCurrentTest(RunConfig config);
+
+// The run as the test made it before any shrinking, followed by `count` fresh seeds. All have the programs of `replay`.
+// If the test is unknown, as in a pack, the options of `replay` stand in for it.
+std::vector<RunConfig> RunsOfTest(const RunConfig& replay, const StackOfReplay& stack, uint64_t count);
+
+}  // namespace gyre

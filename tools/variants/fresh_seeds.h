@@ -1,0 +1,29 @@
+// FreshSeeds: runs of the whole test that found a failure. A shrunk scenario sits on its threshold, so one edit can
+// make all of its variants pass together. These runs do not depend on the scenario. One thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "tools/variants/calibration.h"
+
+namespace gyre {
+
+// `factor` times the number of seeds that the search needed, within limits.
+uint64_t FreshSeedsNeeded(const FoundBy& found_by, uint64_t factor = 4);
+
+// Keeps its results, so that the seed files of one test pay for each run once.
+class FreshSeeds {
+ public:
+  // Returns an unbroken prefix of the runs. It ends with the first run that has `saved` or fails in its test. With
+  // `has_budget`, it may also end once the runs have been expensive.
+  std::vector<VariantRun> Run(const std::vector<RunConfig>& configs, const Failure& saved, bool has_budget,
+                              Trials* trials);
+
+ private:
+  std::map<std::string, VariantRun> known_;  // by a hash of the configuration
+};
+
+}  // namespace gyre

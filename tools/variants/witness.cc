@@ -1,0 +1,79 @@
+// A fix may refuse a saved operation, under a fault or because the bug no longer allows it. So any later success of the
+// same kind counts.
+#include "tools/variants/witness.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "sim/base/concat.h"
+#include "tools/run/first_problem.h"
+
+namespace gyre {
+namespace {
+
+void AddResultFields(const Json& json, std::set<std::string>* names) {
+  constexpr size_t kMaxNames = 1000;
+  for (size_t i = 0; json.is_array() && i < json.AsArray().size(); ++i) AddResultFields(json.AsArray()[i], names);
+  for (size_t i = 0; json.is_object() && i < json.AsObject().size() && names->size() < kMaxNames; ++i) {
+    names->insert(json.AsObject()[i].first);
+    AddResultFields(json.AsObject()[i].second, names);
+  }
+}
+
+}  // namespace
+
+Json SuccessesOf(const History& history) {
+  std::map<std::string_view, std::pair<bool, std::set<std::string>>> kinds;
+  const size_t first_fault = FirstFaultIn(history);
+  for (size_t i = 0; i < history.size(); ++i) {
+    if (history[i].type != OpType::kOk) continue;
+    auto& [after_fault, fields] = kinds[StepNameOf(history[i])];
+    after_fault = after_fault || history.pair(i) > first_fault;
+    AddResultFields(history[i].value, &fields);
+  }
+  Json::Object all;
+  for (const auto& [f, seen] : kinds)
+    all.emplace_back(f, Json::Array{seen.first, Json::Array(seen.second.begin(), seen.second.end())});
+  return all;
+}
+
+WitnessCheck::WitnessCheck(const Failure& saved, const RunConfig& scenario) : steps_(saved.witness) {
+  const std::vector<ScriptedOp> ops = scenario.script.value_or(Script()).main;
+  for (const ScriptedOp& op : ops) {
+    // An older file has no witness, so each operation that succeeded stands in for it.
+    const bool stands_in = saved.stored_site && op.outcome == OpType::kOk && scenario.workload != kCommandsWorkload;
+    if (std::ranges::count(steps_, op.f, &WitnessStep::f) == 0) {
+      if (!stands_in) continue;
+      steps_.push_back({op.f});
+    }
+    for (const ResultLink& link : op.follows) {
+      const auto source = std::ranges::lower_bound(ops, link.operation, {}, &ScriptedOp::id);
+      if (source == ops.end() || link.result.empty() || !link.result.back().is_string()) continue;
+      fields_.push_back({source->f, link.result.back().AsString(), op.f});
+    }
+  }
+}
+
+void WitnessCheck::Add(const Json& successes) {
+  std::erase_if(steps_, [&](const WitnessStep& step) {
+    const Json* seen = successes.Find(step.f);
+    return seen != nullptr && (seen->AsArray()[0].AsBool() || !step.after_fault);
+  });
+  std::erase_if(fields_, [&](const NeededField& needed) {
+    const Json* seen = successes.Find(needed.f);
+    return seen != nullptr && std::ranges::count(seen->AsArray()[1].AsArray(), Json(needed.field)) > 0;
+  });
+}
+
+std::string WitnessCheck::Missing() const {
+  if (!steps_.empty()) {
+    return Concat("the failure showed in '", steps_[0].f, "', which never succeeded",
+                  steps_[0].after_fault ? " after a fault" : "");
+  }
+  if (fields_.empty()) return "";
+  return Concat("the saved '", fields_[0].user, "' could not be sent, because no result of '", fields_[0].f,
+                "' has the field '", fields_[0].field, "'");
+}
+
+}  // namespace gyre

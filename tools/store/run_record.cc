@@ -133,6 +133,11 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
   absl::StatusOr<RunSummary> summary = SummaryFromJson(*result);
   if (!summary.ok()) return summary.status();
   record.result = *std::move(summary);
+  // These releases had no recovery check. Its operations would turn a passing test into a different test.
+  constexpr int64_t kLastRulesWithoutRecovery = 26;
+  if (record.rules <= kLastRulesWithoutRecovery && record.result.valid == Validity::kValid) {
+    record.config.recover_within = Duration();
+  }
   if (!ReadNodes(json, &record.nodes) || !ReadManifest(json, &record.manifest)) {
     return Wrong("its nodes or its manifest are invalid");
   }

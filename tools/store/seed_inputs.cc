@@ -94,6 +94,7 @@ RunConfig WithoutVariables(RunConfig config, const std::set<std::string>& names)
 
 RunConfig WithoutShell(RunConfig config, std::set<std::string> names) {
   names.insert(std::begin(kLoginVariables), std::end(kLoginVariables));
+  names.erase("HOME");  // it is stored as {home}, and scripts expect the field `env`
   return WithoutVariables(std::move(config), names);
 }
 

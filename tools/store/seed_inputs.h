@@ -18,7 +18,7 @@ std::string HashOfOtherInputs(const RunRecord& run, const RunRecord& saved);
 // The names of the environment variables that the run's commands have from this shell, and that another shell may lack.
 std::vector<std::string> InheritedVariablesOf(const RunConfig& config);
 RunConfig WithoutVariables(RunConfig config, const std::set<std::string>& names);
-// Also removes the variables that every shell has, such as PATH and HOME.
+// Also removes the variables that every shell has, such as PATH and USER.
 RunConfig WithoutShell(RunConfig config, std::set<std::string> names);
 // Gives the run's commands each variable of this shell that they lack.
 void InheritVariables(RunConfig* config);

@@ -196,6 +196,11 @@ class Suites(runs.RunsTestCase):
     def test_node(self):
         self.check(NODE, "node --test", skip=SKIP_SCRIPT)
 
+    @runs.languages
+    def test_a_runner_with_added_options_can_set_its_title(self):
+        self.write("jest.js", "process.title = 'x'.repeat(500); process.exit(process.argv.includes('--json') ? 0 : 1)")
+        self.gyre("run", "--seed", 1, "--late", 0, "--", "node", "jest.js", status=0)
+
     @runs.wide
     def test_a_later_script_of_npm(self):
         self.prepare({**NODE, "package.json": '{"scripts": {"test": "node --test", "posttest": "false"}}'}, 3)

@@ -34,12 +34,17 @@ bool InsertStartArgument(Thread& thread, size_t position, const std::string& arg
   const pid_t pid = thread.process->pid;
   std::vector<uint64_t> words = StartVectors(pid, thread.regs.stack());
   if (words.empty() || position > words[0]) return false;
-  const uint64_t text = thread.regs.stack() + words.size() * 8 - argument.size() - 1;
-  words.insert(words.begin() + static_cast<ptrdiff_t>(position) + 1, text);
+  // To set the process title, libuv overwrites the memory from the first argument to the last. So a new last argument
+  // comes right after a copy of the first.
+  const std::string first = position > 0 && position == words[0] ? ReadStartArguments(thread)[0] + '\0' : "";
+  const std::string strings = first + argument;
+  const uint64_t text = thread.regs.stack() + words.size() * 8 - strings.size() - 1;
+  if (!first.empty()) words[1] = text;
+  words.insert(words.begin() + static_cast<ptrdiff_t>(position) + 1, text + first.size());
   ++words[0];
   const uint64_t stack = (text - words.size() * 8) & ~uint64_t{15};
   if (!WriteMemory(pid, stack, words.data(), words.size() * 8)) return false;
-  WriteMemory(pid, text, argument.c_str(), argument.size() + 1);
+  WriteMemory(pid, text, strings.c_str(), strings.size() + 1);
   SetStack(stack, &thread.regs);
   return thread.regs.WriteChanges(thread.tid);
 }

@@ -108,7 +108,7 @@ class Limits(runs.RunsTestCase):
 
     def test_doublecheck_names_the_first_call_that_differs(self):
         path = self.changing_file()
-        done = self.told(f"for _ in range(int(open({path!r}).read()) % 97): os.stat('/')", "--doublecheck", status=3)
+        done = self.told(f"for _ in range(int(open({path!r}).read())): os.stat('/')", "--doublecheck", status=3)
         Message("first-node-whose-system").assert_in(done.out)
 
     def test_replay_names_the_first_call_that_differs(self):

@@ -55,6 +55,7 @@ def drawn(draw):
 class SameAgain(runs.RunsTestCase):
     def of_run(self):
         record = json.loads(self.read("store/latest/run.json"))
+        del record["config"]["found-by"]  # the words as they were typed
         return record["config"], record["result"]["digest"], record["result"]["call_digest"]
 
     def test_the_printed_command(self):

@@ -71,6 +71,7 @@ class Sharing(runs.RunsTestCase):
         def word(size):
             return "".join(draw.choices(string.ascii_letters, k=size))
 
+        self.env = {name: value for name, value in self.env.items() if not name.endswith("X_0")}  # from the previous seed
         secrets, paths = [], []
         for _ in range(12):
             secrets.append(word(draw.randint(12, 40)))
@@ -103,6 +104,13 @@ class Sharing(runs.RunsTestCase):
                 for name in f"{seed}.pack", f"{seed}.json":
                     self.assert_lacks(name, secrets)
                     self.assertIn("error: broken", self.sh(f"gyre replay {name}", status=1))
+
+    def test_a_message_that_is_only_an_encoded_value(self):
+        self.track("test.sh", '#!/bin/sh\nprintf %s "$HOOK" | tr a-y b-z; exit 1\n')
+        self.env["HOOK"] = "qkzmtwvhrbnpsdlc"
+        self.sh("gyre run --seed 1 -- ./test.sh; gyre pack store/latest a.pack && gyre save store/latest a.json --nearby 0")
+        for name in "a.pack", "a.json":
+            self.assert_lacks(name, [self.env["HOOK"], "rlznuxwiscoqtemd"])
 
     def action(self, packs="true", build="", arguments="--seeds 1-1", status=1):
         self.env |= {"RUNNER_TEMP": self.path("runner"), "GITHUB_EVENT_NAME": "push"}

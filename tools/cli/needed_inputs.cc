@@ -35,7 +35,7 @@ bool QuotesBlanks(const std::string& recorded, const std::string& blanked) {
     if (found == std::string::npos) return false;
     at = found + (LooksBlank(ToStd(word)) ? 0 : word.size());
   }
-  return at > 0;
+  return !blanked.empty();
 }
 
 bool IsSameOutcome(const RunSummary& recorded, RunSummary run) {

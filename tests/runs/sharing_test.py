@@ -22,7 +22,7 @@ env >&2
 echo
 """
 # It also prints each in part and encoded, and one of them in the line of its failure.
-TEST = READER + r"""values=$( (xargs cat <"$PLANTED"; env | grep -e ^V -e ^API_TOKEN | cut -d= -f2-) | grep -aoE '[A-Za-z]{12,}')
+TEST = READER + r"""values=$( (xargs cat <"$PLANTED"; echo; env | grep -e ^V -e ^API_TOKEN | cut -d= -f2-) | grep -aoE '[A-Za-z]{12,}')
 show() { echo "$1 $(echo "$1" | cut -c3-12) $(printf %s "$1" | base64)"; }
 for value in $values; do show "$value"; done
 echo "error: broken $(show "$(echo "$values" | tail -n "${QUOTED:-1}" | head -n 1)")"; exit 1

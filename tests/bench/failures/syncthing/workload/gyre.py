@@ -1,1 +1,0 @@
-../../../../../workloads/sdk/workload/gyre.py

@@ -124,6 +124,8 @@ class CommandNode : public Node {
     }
     const bool may_be_empty = !death.by_signal && std::ranges::count(kStatusesOfNoTests, death.code) > 0;
     if (!is_cut_ && may_be_empty && ReportsNoTests(tail_, reports)) tests_.ran_no_test = true;
+    if (!is_cut_ && !death.by_signal && death.code == 1 && RejectsEmptySelection(tail_, reports))
+      tests_.ran_no_test = true;
     tests_.list = ListTests(is_cut_ ? std::string_view() : tail_, reports);
     const std::string digest = output_digest_.Get().Hex();
     if (death.by_request && !is_overdue_)

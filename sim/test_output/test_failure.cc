@@ -140,6 +140,15 @@ bool ReportsNoTests(std::string_view output, const std::vector<std::string>& rep
   return reported.list.ran.empty() && (counted.has_value() ? *counted <= 0 : has_reports);
 }
 
+bool RejectsEmptySelection(std::string_view output, const std::vector<std::string>& reports) {
+  // Gradle, jest, Maven (two versions), minitest and vitest.
+  const bool says_so =
+      test_output::ContainsAny(output, {"> No tests found for given includes", "No tests found, exiting with code 1",
+                                        ": No tests were executed!", ": No tests matching pattern ",
+                                        "Nothing ran for filter: ", "No test files found, exiting with code 1"});
+  return says_so && ReadTestResults(output, reports).failures.empty();
+}
+
 TestFailure FindTestFailure(std::string_view output, const std::vector<std::string>& reports) {
   const std::string plain = test_output::PlainText(output);
   const std::vector<std::string_view> lines = test_output::SplitLines(plain);

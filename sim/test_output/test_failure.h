@@ -55,6 +55,8 @@ TestResults ReadTestResults(std::string_view output, const std::vector<std::stri
 
 // Whether there is a report or a summary of a test runner, and none has a test that ran.
 bool ReportsNoTests(std::string_view output, const std::vector<std::string>& reports = {});
+// Whether a runner has failed only because it was told to run no test.
+bool RejectsEmptySelection(std::string_view output, const std::vector<std::string>& reports);
 
 // The first failed test. For output of an unknown runner, the assertion is the last error line that is not a summary
 // such as "FAIL".

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """`gyre run --ignore` with real test runners: an ignored failure hides no other failure, and no missing test."""
 
+import glob
 import os
 import re
 import shutil
@@ -214,12 +215,12 @@ class Suites(runs.RunsTestCase):
 
     @runs.wide
     def test_jest(self):
-        self.check(JEST, "npm test", ["jest -i --bail"], ["jest -i -t typo"], skip=SKIP_SCRIPT)
+        self.check(JEST, "npm test", ["jest -i --bail"], ["jest -i -t typo", "jest -i typo"], skip=SKIP_SCRIPT)
 
     @runs.wide
     def test_vitest(self):
         os.symlink(f"{PREFIX}/node_modules", self.path("node_modules"))
-        self.check(VITEST, "vitest run", ["vitest run --bail 1"], ["vitest run -t typo"], skip=SKIP_SCRIPT)
+        self.check(VITEST, "vitest run", ["vitest run --bail 1"], ["vitest run -t typo", "vitest run typo"], skip=SKIP_SCRIPT)
 
     @runs.wide
     def test_rspec(self):
@@ -232,22 +233,39 @@ class Suites(runs.RunsTestCase):
     @runs.wide
     def test_junit4(self):
         self.check(JUNIT4, f"java -cp .:{JAR} org.junit.runner.JUnitCore ShopTest", build=f"javac -cp {JAR} ShopTest.java",
-                   skip=SKIP_JAVA, is_listed=False)
+                   empty=[f"java -cp {JAR} org.junit.runner.JUnitCore"], skip=SKIP_JAVA, is_listed=False)
+
+    @runs.wide
+    def test_junit5(self):
+        jars = ":".join(jar for pattern in ("junit-jupiter-*[a-z]", "junit-platform-*[a-z]", "opentest4j*", "open-test-reporting-*", "picocli", "apiguardian-api")
+                        for jar in glob.glob(f"/usr/share/java/{pattern}.jar"))
+        source = JUNIT4["ShopTest.java"].replace("junit.Assert", "junit.Assertions").replace("org.junit", "org.junit.jupiter.api")
+        console = f"java -cp .:{jars} org.junit.platform.console.ConsoleLauncher -c ShopTest"
+        self.check({"ShopTest.java": source}, console, empty=[f"{console} -t typo"], build=f"javac -cp {jars} ShopTest.java",
+                   skip=("@org.junit", r"@org.junit.jupiter.api.Disabled \g<0>"), is_listed=False)
 
     @runs.wide
     def test_maven(self):
         maven = "mvn --offline --batch-mode -Dmaven.repo.local=/usr/share/maven-repo surefire:test"
-        self.check(JAVA_PROJECT, maven, [f"{maven} -Dsurefire.skipAfterFailureCount=1"], status=2,
+        self.check(JAVA_PROJECT, maven, [f"{maven} -Dsurefire.skipAfterFailureCount=1"], [f"{maven} -Dtest=Typo"], status=2,
                    build=f"javac -cp {JAR} -d target/test-classes src/test/java/ShopTest.java", skip=SKIP_JAVA)
 
     @runs.wide
     @unittest.skipUnless(shutil.which("gradle"), "gradle is not installed")
     def test_gradle(self):
-        """Only the early stop, because a seed takes half a minute."""
-        self.prepare(JAVA_PROJECT, 4)
-        done = self.search("gradle --offline --no-daemon --gradle-user-home home test --fail-fast")
-        self.assertEqual(done.status, 2, str(done))
-        Message("ignore-unproven").assert_in(done.out)
+        """One run for each outcome, because a run takes half a minute."""
+        gradle = "gradle --offline --no-daemon --gradle-user-home home test"
+        source = "src/test/java/ShopTest.java"
+        for options, edit, status, text in (("", ("", ""), 1, "known"), ("", (FAILURE, ""), 0, ""), ("", SKIP_JAVA, 2, ""),
+                                            ("--tests Typo", ("", ""), 2, "")):
+            with self.subTest(options=options, edit=edit):
+                self.prepare({**JAVA_PROJECT, source: re.sub(*edit, JAVA_PROJECT[source])}, 3)
+                done = self.gyre("run", "--seed", 1, "--late", 0, "--", *f"{gradle} {options}".split(), status=status, timeout=600)
+                self.assertIn(text, done.out)
+        if "Gradle 4." not in subprocess.getoutput("gradle --version"):  # Debian's version cannot stop early
+            done = self.search(f"{gradle} --fail-fast")
+            self.assertEqual(done.status, 2, str(done))
+            Message("ignore-unproven").assert_in(done.out)
 
 
 if __name__ == "__main__":

@@ -178,6 +178,7 @@ absl::Status WorkloadProgram::Describe() {
                   .checks_final = has("check_final"),
                   .initial = field("initial", {}),
                   .is_timed = field("timed", false) == Json(true),
+                  .keeps_clients = field("keep_clients", false) == Json(true),
                   .checker = checker.AsString(),
                   .checker_options = options,
                   .final_ops = final_ops.AsArray(),

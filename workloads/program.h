@@ -32,6 +32,7 @@ struct WorkloadDescription {
   bool checks_final = false;
   Json initial;
   bool is_timed = false;
+  bool keeps_clients = false;
   std::string checker;  // a built-in checker, or empty
   Json checker_options;
   Json::Array final_ops;

@@ -46,6 +46,8 @@ uint64_t MixedChoice(uint64_t seed, uint64_t position, uint64_t bound, Draw& dra
   return static_cast<uint64_t>(std::upper_bound(sums.begin(), sums.end(), draw.Below(sums.back())) - sums.begin());
 }
 
+uint64_t KeyOfDraw(uint64_t index, uint64_t position) { return Key(kDrawKind).Add(index).Add(position).hash(); }
+
 class ProgramGenerator : public Generator {
  public:
   explicit ProgramGenerator(ProgramLoad load) : load_(std::move(load)) {}
@@ -108,17 +110,15 @@ class ProgramGenerator : public Generator {
   }
 
   absl::StatusOr<Json> Answer(const Json& question, uint64_t position) {
-    const uint64_t key = Key(kDrawKind).Add(current_).Add(position).hash();
+    const uint64_t key = KeyOfDraw(current_, position);
     if (const Json* f = question.Find("earlier"); f != nullptr && f->is_string()) {
       return Earlier(f->AsString(), key, position);
     }
     const absl::StatusOr<uint64_t> bound = BoundOfDraw(question);
     if (!bound.ok()) return bound.status();
-    const uint64_t seed = load_.decisions->seed();
+    // The given Draw is not used, because a reseed must keep the operations.
     const int64_t value = load_.decisions->Choose(kDrawKind, key, now_, -1, [&](Draw&) {
-      Draw draw(seed, kDrawKind, key);  // not the given one: a reseed must keep the operations
-      const bool is_mixed = question.Find("mix") != nullptr && *question.Find("mix") == Json(true);
-      return static_cast<int64_t>(is_mixed ? MixedChoice(seed, position, *bound, draw) : draw.Below(*bound));
+      return static_cast<int64_t>(SeededDraw(load_.decisions->seed(), current_, position, question));
     });
     return Json(std::clamp<int64_t>(value, 0, static_cast<int64_t>(*bound - 1)));
   }
@@ -228,6 +228,7 @@ class ProgramClient : public Client {
       Json body = Json::ObjectOf({{"type", "invoke"}, {"node", node_}, {"op", std::move(call)}});
       // The program cannot see gyre's timeout, and would keep the old client's connection until the end of the run.
       if (!replaces_.empty()) body.Set("replaces", std::exchange(replaces_, {}));
+      if (description_.keeps_clients) body.Set("keep", true);
       return Rpc{std::move(body), load_.driver};
     }
     Json body = WithoutEnvelope(op.value);
@@ -303,6 +304,13 @@ absl::Status AddScripted(const Script& script, const WorkloadDescription& descri
 
 }  // namespace
 
+uint64_t SeededDraw(uint64_t seed, uint64_t index, uint64_t position, const Json& question) {
+  Draw draw(seed, kDrawKind, KeyOfDraw(index, position));
+  const uint64_t bound = *BoundOfDraw(question);
+  const bool is_mixed = question.Find("mix") != nullptr && *question.Find("mix") == Json(true);
+  return is_mixed ? MixedChoice(seed, position, bound, draw) : draw.Below(bound);
+}
+
 absl::Status CheckCanRun(const WorkloadDescription& description, bool has_protocol_nodes) {
   if (absl::Status status = CheckCheckerOf(description); !status.ok()) return status;
   if (!description.generates && GeneratingRowOf(description) == nullptr) {
@@ -343,6 +351,7 @@ Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& opt
   // A final operation often reads everything, with a request for each item.
   constexpr int64_t kFinalMessages = 1000;
   workload.client.final_extra = std::min(options.mean_latency, Seconds(1)) * kFinalMessages;
+  workload.client.reusable = workload.client.must_recover = description.keeps_clients;
   workload.client.make = [load](const ClientContext& context) {
     return std::make_unique<ProgramClient>(load, context);
   };

@@ -12,8 +12,11 @@
 
 namespace gyre {
 
-// The kind of decision that gives `generate` one number. The shrinker lowers these numbers.
+// The kind of decision that gives `generate` one number.
 inline constexpr char kDrawKind[] = "draw";
+
+// The number that operation `index` gets for its question at `position`. REQUIRES: BoundOfDraw accepts the question.
+uint64_t SeededDraw(uint64_t seed, uint64_t index, uint64_t position, const Json& question);
 
 // Everything is borrowed, and must outlive the run.
 struct ProgramLoad {

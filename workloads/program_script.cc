@@ -54,33 +54,49 @@ class ResultLinker {
   explicit ResultLinker(WorkloadProgram* program) : program_(*program) {}
 
   void Link(const DerivedOp& derived, ScriptedOp* op) {
-    // With a built-in checker, the value of a completion is only the result.
-    const bool has_arguments = program_.description().checker.empty();
-    const std::vector<Json::Array> arguments = LeavesOf(op->value);
     for (const auto& [position, source] : derived.sources) {
+      const size_t before = op->follows.size();
       const Json& earlier = derived.answers[position];
-      size_t tried = 0;
-      for (const Json::Array& path : LeavesOf(earlier)) {
-        const Json& was = *FindByPath(earlier, path);
-        const auto may_follow = [&](const Json::Array& argument) {
-          return FollowedArgument(*FindByPath(op->value, argument), was, ChangedLeaf(was)).has_value();
-        };
-        const bool is_kept = has_arguments ? path[0] != Json("f") : path[0] == Json("result");
-        if (!is_kept || std::ranges::none_of(arguments, may_follow) || ++tried > kMaxLeaves) continue;
-        DerivedOp changed = derived;
-        SetByPath(&changed.answers[position], path, ChangedLeaf(was));
-        const std::optional<Json> value = Generate(changed);
-        for (const Json::Array& argument : arguments) {
-          if (!Follows(*op, argument, was, value)) continue;
-          op->follows.push_back(
-              {argument, source, Json::Array(path.begin() + (has_arguments ? 0 : 1), path.end()), was});
-        }
-      }
+      std::vector<Json::Array> paths = LeavesOf(earlier);
+      // Of a large result, only the values that an argument resembles are worth a call each.
+      const bool is_large = paths.size() > kMaxLeaves;
+      std::erase_if(paths, [&](const Json::Array& path) {
+        const bool is_kept = has_arguments() ? path[0] != Json("f") : path[0] == Json("result");
+        return !is_kept || (is_large && !MayFollow(*op, *FindByPath(earlier, path)));
+      });
+      paths.resize(std::min(paths.size(), kMaxLeaves));
+      for (const Json::Array& path : paths) LinkValue(derived, position, source, path, op);
+      if (op->follows.size() > before) continue;
+      DerivedOp without = derived;
+      without.answers[position] = Json();
+      if (Generate(without, op->f, {}) != op->value) op->follows.push_back({{}, source, {}, Json(), true});
     }
   }
 
  private:
-  // Without a `changed` value, the program has failed. Equal values are then the only evidence.
+  // With a built-in checker, the value of a completion is only the result.
+  bool has_arguments() const { return program_.description().checker.empty(); }
+
+  static bool MayFollow(const ScriptedOp& op, const Json& was) {
+    return std::ranges::any_of(LeavesOf(op.value), [&](const Json::Array& argument) {
+      return FollowedArgument(*FindByPath(op.value, argument), was, ChangedLeaf(was)).has_value();
+    });
+  }
+
+  void LinkValue(DerivedOp derived, size_t position, uint64_t source, const Json::Array& path, ScriptedOp* op) {
+    const Json was = *FindByPath(derived.answers[position], path);
+    SetByPath(&derived.answers[position], path, ChangedLeaf(was));
+    const std::optional<Json> value = Generate(derived, op->f, path);
+    const Json::Array result(path.begin() + (has_arguments() ? 0 : 1), path.end());
+    const size_t before = op->follows.size();
+    for (const Json::Array& argument : LeavesOf(op->value)) {
+      if (Follows(*op, argument, was, value)) op->follows.push_back({argument, source, result, was});
+    }
+    // The operation depends on the value in a way that a script cannot repeat, such as a hash.
+    if (op->follows.size() == before && value != op->value) op->follows.push_back({{}, source, result, was, true});
+  }
+
+  // Without a `changed` value, equal values are the only evidence.
   static bool Follows(const ScriptedOp& op, const Json::Array& argument, const Json& was,
                       const std::optional<Json>& changed) {
     const Json& before = *FindByPath(op.value, argument);
@@ -91,8 +107,11 @@ class ResultLinker {
     return after != nullptr && FollowedArgument(before, was, ChangedLeaf(was)) == *after;
   }
 
-  std::optional<Json> Generate(const DerivedOp& derived) {
-    if (has_failed_) return std::nullopt;
+  // Returns nullopt if the program fails, or makes an operation other than `f`. `path` leads to the changed value.
+  std::optional<Json> Generate(const DerivedOp& derived, const std::string& f, const Json::Array& path) {
+    constexpr size_t kMaxRestarts = 8;
+    const std::string change = Concat(f, Json(path).Dump());
+    if (fatal_changes_.contains(change) || fatal_changes_.size() > kMaxRestarts || is_gone_) return std::nullopt;
     size_t next = 0;
     const Json request = Json::ObjectOf({{"type", "generate"}, {"index", derived.index}});
     absl::StatusOr<Json> op = program_.Ask(request, "op", [&](const Json& question) -> absl::StatusOr<Json> {
@@ -101,13 +120,18 @@ class ResultLinker {
       if (!bound.ok()) return answer.is_object() ? answer : Json();
       return Json(answer.is_int() ? std::min(answer.AsUint(), *bound - 1) : 0);
     });
-    has_failed_ = !op.ok() || !CheckUserOp(*op, program_.description(), "generate").ok();
-    if (has_failed_) return std::nullopt;
+    if (!op.ok() || !CheckUserOp(*op, program_.description(), "generate").ok()) {
+      fatal_changes_.insert(change);
+      is_gone_ = !program_.Restart().ok();
+      return std::nullopt;
+    }
+    if (*op->Find("f") != Json(f)) return std::nullopt;
     return InvocationOf(*std::move(op), program_.description()).second;
   }
 
   WorkloadProgram& program_;
-  bool has_failed_ = false;
+  std::set<std::string> fatal_changes_;
+  bool is_gone_ = false;
 };
 
 }  // namespace

@@ -67,6 +67,7 @@ struct ClientSpec {
   Duration final_extra = {};  // added to the timeout of a final operation
   // A new process of the same thread keeps the client (and its name) instead of getting a fresh one.
   bool reusable = false;
+  bool must_recover = false;  // the client itself is under test, so the recovery check watches each one
   // Whether a completed operation shows that the system works. Unset: IsAnswered.
   std::function<bool(const Op& completion)> is_served = {};
 };

@@ -14,7 +14,7 @@ namespace {
 
 // In a slow period, this many operations make the gaps e times as long. An hour takes about 250 operations.
 constexpr int64_t kOperationsPerSlowdown = 32;
-uint64_t KeyOf(const Emit& emit) { return Key(emit.path).Add(emit.index).hash(); }
+uint64_t KeyOf(const Emit& emit) { return KeyOfOperation(emit.path, emit.index); }
 
 }  // namespace
 
@@ -276,7 +276,8 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
     const bool is_served = is_declined || (spec_.is_served ? spec_.is_served(op) : IsAnswered(op));
     const auto node = static_cast<uint32_t>(thread.index % servers_.size());
     watch_.Add({node, std::string(op.f.text()), op.time, is_served, is_probing_ ? op.error : Json(),
-                completion.is_rejection || IsRejection(op)});
+                completion.is_rejection || IsRejection(op),
+                spec_.must_recover ? std::optional(thread.index) : std::nullopt});
   }
   Record(std::move(op), now);
   thread.busy = false;

@@ -35,6 +35,8 @@ struct GeneratorContext {
   Instant Extended(Instant deadline) const { return is_slow ? Instant::Max() : deadline + slow_time; }
 };
 
+inline uint64_t KeyOfOperation(std::string_view path, uint64_t index) { return Key(path).Add(index).hash(); }
+
 // The kinds of the decisions about an operation, which share its key (docs/reference/file-formats.md).
 inline constexpr char kOperationKind[] = "operation";
 inline constexpr char kClientKind[] = "client";

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/base/check.h"
+#include "sim/history/message.h"
 
 namespace gyre {
 namespace {
@@ -102,14 +103,16 @@ std::vector<RunFinding> OutageFindings(const std::vector<Outage>& outages, const
   for (const Outage& outage : outages) {
     const uint32_t node = outage.node.value_or(0);
     if (outage.attempts < kFewestFailedProbes || !reported.insert(node).second) continue;
-    const char* const what = outage.f == "run"         ? "test-never-passes"
-                             : outage.node.has_value() ? "node-never-recovers"
-                                                       : "never-recovers";
+    const char* const what = check.repeats_test          ? "test-never-passes"
+                             : outage.thread.has_value() ? "client-never-recovers"
+                             : outage.node.has_value()   ? "node-never-recovers"
+                                                         : "never-recovers";
     Json facts = Json::ObjectOf({{"what", what},
                                  {"f", outage.f},
                                  {"attempts", outage.attempts},
                                  {"served_ns", outage.last_served.ns()},
                                  {"error", ErrorAsText(outage.error)}});
+    if (outage.thread.has_value()) facts.Set("client", ClientName(*outage.thread + 1));
     findings.push_back(RecoveryFinding(asked[node], std::move(facts), check));
     if (!outage.node.has_value()) break;
   }

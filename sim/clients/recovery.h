@@ -26,6 +26,7 @@ struct RecoveryCheck {
   Instant healed;  // when the last fault ended
   Instant now;
   std::vector<Fault> faults;  // that were injected
+  bool repeats_test = false;  // its operations are runs of the user's test
 };
 
 // One finding if an operation fails at every node, or else one for each node where an operation fails.

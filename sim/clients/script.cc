@@ -77,7 +77,8 @@ class ScriptGenerator : public Generator {
     for (const ResultLink& link : op.follows) {
       const auto source = results_.find(link.operation);
       const Json* now = source == results_.end() ? nullptr : FindByPath(source->second, link.result);
-      if (now == nullptr) return std::nullopt;
+      if (now == nullptr || (link.is_condition && !link.was.is_null() && *now != link.was)) return std::nullopt;
+      if (link.is_condition) continue;
       std::optional<Json> argument = FollowedArgument(*FindByPath(value, link.argument), link.was, *now);
       if (!argument.has_value()) return std::nullopt;
       SetByPath(&value, link.argument, *std::move(argument));
@@ -94,7 +95,7 @@ class ScriptGenerator : public Generator {
       if (in_flight_.contains(thread) || AwaitsResult(op)) {
         barrier = std::min(barrier, BarrierOf(*each++));
       } else if (std::optional<Json> value = ValueOf(op)) {
-        return Emit{context.now, thread, Atom(op.f), *std::move(value), false, "script", op.id};
+        return Emit{context.now, thread, Atom(op.f), *std::move(value), false, kScriptPath, op.id};
       } else {
         each = due_.erase(each);
       }

@@ -12,12 +12,16 @@
 
 namespace gyre {
 
+inline constexpr char kScriptPath[] = "script";  // Emit::path
+
 // An argument that came from the result of an earlier operation. Paths are lists of field names and list indexes.
 struct ResultLink {
   Json::Array argument;    // in the value of the invocation
   uint64_t operation = 0;  // the id of the earlier operation
   Json::Array result;      // in the value of its completion
   Json was;                // the integer or string at that path, when the script was recorded
+  // No argument follows. The operation needs the same value at that path, or only a success if `was` is null.
+  bool is_condition = false;
 
   bool operator==(const ResultLink& other) const = default;
 };

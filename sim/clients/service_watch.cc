@@ -55,6 +55,10 @@ void ServiceWatch::Add(const Attempt& attempt) {
   }
   Update(attempt, attempt.f, &anywhere_);
   Update(attempt, std::pair(attempt.node, attempt.f), &at_node_);
+  if (!attempt.thread.has_value()) return;
+  // A client may get stuck in its first operation.
+  if (!is_probing_) of_client_.try_emplace(*attempt.thread);
+  Update(attempt, *attempt.thread, &of_client_);
 }
 
 std::optional<Instant> ServiceWatch::ServedSince() const {
@@ -110,6 +114,11 @@ std::vector<Outage> ServiceWatch::Outages() const {
   if (!served_by_all_.has_value()) return outages;
   for (const auto& [key, record] : at_node_) {
     if (std::count(served_by_all_->begin(), served_by_all_->end(), key.second) > 0) add(key.first, key.second, record);
+  }
+  for (const auto& [thread, record] : of_client_) {
+    if (served_by_all_->empty() || record.has_recovered || record.failed_probes == 0) continue;
+    outages.push_back(
+        {static_cast<uint32_t>(thread % nodes_), "", record.failed_probes, record.last_served, record.error, thread});
   }
   return outages;
 }

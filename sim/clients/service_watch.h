@@ -24,7 +24,8 @@ struct Attempt {
   Instant invoked;
   bool is_served = false;  // the system gave a real answer, and not a timeout or "unavailable"
   Json error;
-  bool is_rejected = false;  // as in Completion
+  bool is_rejected = false;             // as in Completion
+  std::optional<uint32_t> thread = {};  // only if each client must recover
 };
 
 // A kind of operation that worked before the recovery check, and has only failed during the check.
@@ -33,7 +34,8 @@ struct Outage {
   std::string f;
   uint64_t attempts = 0;
   Instant last_served;
-  Json error;  // of the last attempt
+  Json error;                           // of the last attempt
+  std::optional<uint32_t> thread = {};  // all operations of this client have failed, and `f` is empty
 };
 
 class ServiceWatch {
@@ -109,6 +111,7 @@ class ServiceWatch {
   // These have only operations that were served before the recovery check.
   std::map<std::string, Record> anywhere_;
   std::map<std::pair<uint32_t, std::string>, Record> at_node_;
+  std::map<uint32_t, Record> of_client_;
   // The kinds that every node served before the first fault. Where followers reject requests by design, there are none.
   std::optional<std::vector<std::string>> served_by_all_;
   Tallies tallies_;

@@ -71,19 +71,29 @@ void DrawPartition(const Nemesis& nemesis, const NodeNameList& group, const std:
     return;
   }
   const std::string node = target.has_value() ? *target : group[draw.Below(group.size())];
-  NodeNameList peers = NeighborsOf(node, group, all, config);
-  if (draw.Below(2) == 0) {
-    fault->kind = "isolated-pair";
-    peers = {peers[draw.Below(peers.size())]};
-  } else {
-    fault->kind = "one";
-    peers = all;
-    std::erase(peers, node);
-  }
-  CutLinks(node, peers, fault);
+  if (draw.Below(2) != 0) return Isolate(node, config, fault);
+  const NodeNameList peers = NeighborsOf(node, group, all, config);
+  fault->kind = "isolated-pair";
+  CutLinks(node, {peers[draw.Below(peers.size())]}, fault);
 }
 
 }  // namespace
+
+void Isolate(const std::string& node, const EpisodeConfig& config, Fault* partition) {
+  NodeNameList peers = config.allowed.at(NemesisOf(*partition).name);
+  std::erase(peers, node);
+  partition->kind = "one";
+  CutLinks(node, peers, partition);
+}
+
+// Usually each attempt gets one message further, so one fault interrupts a whole handshake at each of its steps.
+Json DrawCuts(Draw& draw) {
+  const bool ascends = draw.Below(4) != 0;
+  Json::Array cuts;
+  for (int64_t i = 1, count = ascends ? 8 : draw.Between(1, 3); i <= count; ++i)
+    cuts.emplace_back(ascends ? i : DrawMagnitude(1, 16, draw));
+  return cuts;
+}
 
 NodeNameList CandidatesIn(const NodeNameList& group, const Nemesis& nemesis, const EpisodeConfig& config) {
   const NodeNameList& allowed = config.allowed.at(nemesis.name);
@@ -116,6 +126,7 @@ Fault DrawAimedFault(const Nemesis& nemesis, const NodeNameList& candidates, con
   const auto is_drawn = [&](const NodeChoice& choice) { return fault.kind == choice.name; };
   if (std::any_of(NodeChoices().begin(), NodeChoices().end(), is_drawn)) fault.kind = "one";
   const NodeNameList peers = NeighborsOf(*target, candidates, config.allowed.at(nemesis.name), config);
+  if (name == "reset" && draw.Below(4) == 0) fault.details.Set("cuts", DrawCuts(draw));
   if (name == "lag" && !peers.empty() && draw.Below(2) == 0) {
     fault.details.Set("peers", Json::Array{Json(peers[draw.Below(peers.size())])});
   }

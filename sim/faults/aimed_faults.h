@@ -18,6 +18,12 @@ NodeNameList CandidatesIn(const NodeNameList& group, const Nemesis& nemesis, con
 Fault DrawAimedFault(const Nemesis& nemesis, const NodeNameList& candidates, const std::optional<std::string>& target,
                      const EpisodeConfig& config, Draw& draw);
 
+// Makes the partition cut `node` off from all others.
+void Isolate(const std::string& node, const EpisodeConfig& config, Fault* partition);
+
+// The "cuts" of a reset.
+Json DrawCuts(Draw& draw);
+
 // The faults that end `begun`, at `at` or soon after.
 std::vector<Fault> DrawEndOf(const Fault& begun, Duration at, const EpisodeConfig& config, Draw& draw);
 

@@ -61,6 +61,9 @@ FaultOrders Bursts::Look(const SystemView& view, Duration earliest) {
 void Bursts::AwaitFirstWrite(const SystemView& view) {
   next_look_ = view.now + kLookForWriteEvery;
   if (config_.expects_operations && !view.has_written && view.now < config_.time_limit / 3) return;
+  for (std::vector<const Nemesis*>* kinds : {&of_network_, &of_nodes_}) {
+    if (view.has_written) std::erase_if(*kinds, [&](const Nemesis* kind) { return !CanAct(*kind, config_, view); });
+  }
   // A server that starts slowly still gets a useful number of bursts.
   unit_ = std::max(std::min(view.setup_time + view.now, config_.time_limit / 24), kShortestUnit);
   next_early_burst_ = next_burst_ = std::max(next_burst_, view.now + *unit_);

@@ -23,10 +23,11 @@ struct EpisodeConfig {
   // broken link.
   std::map<std::string, NodeNameList> allowed;
   std::vector<std::pair<std::string, std::string>> links;  // pairs of services of which one depends on the other
-  NodeNameList upgrade_order;                              // the nodes of a rolling upgrade, dependencies first
-  Duration time_limit;                                     // without slow periods
-  Duration longest_outage;                                 // 0: outages must fit into the time limit
-  bool has_bursts = false;                                 // selects bursts.h instead of episodes.h
+  NodeNameList dependents;         // the nodes whose connections show dependencies; most clients are not under test
+  NodeNameList upgrade_order;      // the nodes of a rolling upgrade, dependencies first
+  Duration time_limit;             // without slow periods
+  Duration longest_outage;         // 0: outages must fit into the time limit
+  bool has_bursts = false;         // selects bursts.h instead of episodes.h
   bool expects_operations = true;  // false if no operation may complete for a long time, as with one long test
 };
 

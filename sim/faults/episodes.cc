@@ -6,6 +6,7 @@
 
 #include "sim/base/probe.h"
 #include "sim/faults/aimed_faults.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -31,16 +32,16 @@ Episodes::Episodes(uint64_t seed, EpisodeConfig config)
       spares_majority_(HasTarget(config_, kMinority)),
       warm_up_(uint64_t{1} << Draw(seed, "warm-up", 0).Below(kWarmUpOctaves)),
       draw_(seed, kEpisodeStream, 0),
-      kinds_(UsableKinds(config_)),
+      usable_(UsableKinds(config_)),
       until_(config_.time_limit / 3),
       may_outlast_(LongestOutageOf(config_) > kLongestOrdinaryHold),
       time_limit_(config_.time_limit) {
   if (Draw draw(seed, "long outage", 0); may_outlast_ && draw.Below(kSeedsPerLongOutage) == 0) {
     outlasts_from_ = std::min(config_.time_limit, Seconds(60)) * draw.Between(1, 4) / 12;
   }
-  Shuffle(kinds_, draw_);
-  kinds_.resize(std::min<size_t>(kinds_.size(), 1 + draw_.Below(kMostKinds)));
-  if (kinds_.empty() && config_.upgrade_order.empty()) next_look_.reset();
+  Shuffle(usable_, draw_);
+  kind_count_ = 1 + draw_.Below(kMostKinds);
+  if (usable_.empty() && config_.upgrade_order.empty()) next_look_.reset();
 }
 
 FaultOrders Episodes::Look(const SystemView& view, Duration earliest) {
@@ -59,6 +60,8 @@ FaultOrders Episodes::Look(const SystemView& view, Duration earliest) {
     // The last change is still ahead.
   } else if (state_ == State::kRecovering) {
     AwaitService(view);
+  } else if (again_ != nullptr) {
+    StrikeAgain(view);
   } else if (state_ == State::kCalm && is_due && WantsUpgrade(view)) {
     UpgradeNext();
   } else if (state_ == State::kCalm && is_due && OneIn(4)) {
@@ -70,10 +73,7 @@ FaultOrders Episodes::Look(const SystemView& view, Duration earliest) {
   } else if (is_due && wants_second_) {
     InjectSecond(view);
   } else if (is_due) {
-    const bool is_upgrade = !open_.empty() && open_.front().f == kStartUpgrade;
-    Heal();
-    // A fault in the middle of a recovery finds bugs that a healthy system does not show.
-    if (!spares_majority_ && !is_upgrade && OneIn(5)) Enter(State::kCalm, changed_ + Magnitude(kLookEvery, unit_ / 2));
+    EndEpisode();
   }
   logger_.reset();
   if (changed_ != changed) {
@@ -92,7 +92,7 @@ void Episodes::AwaitService(const SystemView& view) {
   if (!works && (view.now < until_ || spares_majority_ || may_be_stuck)) return;
   // A fault can only damage state that exists, and only a later operation shows the damage.
   const bool lacks_state = episodes_ == 0 && view.served < warm_up_ && view.now < until_ / 2;
-  const bool catches_up = view.is_behind && view.now < until_;
+  const bool catches_up = view.is_behind && !plan_.long_outage.has_value() && view.now < until_;
   // Writes may come back long after reads, for example when a new leader has warmed up.
   const bool is_stalled =
       episodes_ > 0 && view.failing_since.value_or(changed_) < changed_ && view.now < changed_ + kLongestOrdinaryHold;
@@ -103,15 +103,71 @@ void Episodes::AwaitService(const SystemView& view) {
   Enter(State::kCalm, view.now + Magnitude(longest / 16, longest));
 }
 
+// The plan needs the connections between the nodes, so it is made just before the first fault.
+void Episodes::ChooseKinds(const SystemView& view) {
+  if (plan_.names.empty()) {
+    plan_ = PlanOutages(seed_, config_, view);
+    for (const std::string& name : plan_.names) tried_[name] = false;
+    if (!plan_.names.empty()) outlasts_from_.reset();
+    if (plan_.short_outage.has_value() && !plan_.short_outage->is_of_dependency) {
+      std::iter_swap(usable_.begin(), std::ranges::find(usable_, plan_.short_outage->kinds[0]));
+    }
+  }
+  kinds_ = usable_;
+  std::erase_if(kinds_, [&](const Nemesis* kind) { return !CanAct(*kind, config_, view); });
+  is_idle_ = kinds_.empty();
+  if (is_idle_) kinds_ = usable_;
+  kinds_.resize(std::min(kinds_.size(), kind_count_));
+}
+
+// The short outage is the first episode, and the long one is the second. So no dependent has been restarted yet.
+bool Episodes::BeginPlannedOutage(const SystemView& view) {
+  const std::optional<PlannedOutage> outage =
+      std::exchange(plan_.short_outage ? plan_.short_outage : plan_.long_outage, std::nullopt);
+  if (!outage.has_value()) return false;
+  const Nemesis& kind = *outage->kinds[draw_.Below(outage->kinds.size())];
+  const NodeNameList group = CandidatesIn(outage->group, kind, config_);
+  NodeNameList nodes = group;
+  const std::optional<std::string> leader = LeaderOf(group, view, sent_at_change_);
+  if (leader.has_value() && group.size() > 1) {
+    std::erase_if(nodes, [&](const std::string& node) { return (node == leader) != outage->hits_leader; });
+  }
+  tried_[outage->name] = true;
+  wants_second_ = !spares_majority_ && group.size() > 1 && !plan_.long_outage.has_value() && OneIn(3);
+  Inject(kind, {group, nodes[draw_.Below(nodes.size())]}, view, &*outage);
+  return true;
+}
+
+// A fault in the middle of a recovery finds bugs that a healthy system does not show.
+void Episodes::EndEpisode() {
+  const Nemesis* last = open_.empty() ? nullptr : &NemesisOf(open_.back());
+  Heal();
+  if (spares_majority_ || (last != nullptr && last->changes_version) || plan_.long_outage.has_value() || !OneIn(5))
+    return;
+  Enter(State::kCalm, changed_ + Magnitude(kLookEvery, unit_ / 2));
+  if (last != nullptr && last->restarts_nodes && target_.node.has_value() && OneIn(2)) again_ = last;
+}
+
+void Episodes::StrikeAgain(const SystemView& view) {
+  constexpr Duration kLongestRestart = Seconds(3);
+  if (!view.nodes.at(*target_.node).is_up && view.now < changed_ + kLongestRestart) {
+    until_ = view.now + Magnitude(kLookEvery, unit_ / 2);
+  } else if (PROBE_IF("episodes: a node is hit again while it recovers", view.now >= until_)) {
+    Inject(*std::exchange(again_, nullptr), target_, view);
+  }
+}
+
 void Episodes::BeginEpisode(const SystemView& view, const std::optional<std::string>& logger) {
+  ChooseKinds(view);
+  if (BeginPlannedOutage(view)) return;
   std::vector<NodeNameList> groups = config_.groups;
   Shuffle(groups, draw_);
   std::stable_partition(groups.begin(), groups.end(),
                         [&](const NodeNameList& group) { return logger.has_value() && Lists(group, *logger); });
   for (const NodeNameList& group : groups) {
-    const Nemesis* kind = ChooseKind(group);
+    const Nemesis* kind = ChooseKind(group, view);
     if (kind == nullptr) continue;
-    Target target = ChooseTarget(view, CandidatesIn(group, *kind, config_));
+    Target target = ChooseTarget(view, TargetsIn(group, *kind, view));
     const bool may_be_any = !HasTarget(config_, kLeaders);
     if (logger.has_value() && may_be_any && Lists(target.group, *logger)) target.node = logger;
     wants_second_ = !spares_majority_ && target.group.size() > 1 && target.node.has_value() && OneIn(3);
@@ -148,25 +204,47 @@ Episodes::Target Episodes::ChooseTarget(const SystemView& view, const NodeNameLi
   return {group, leader.has_value() ? *leader : group[draw_.Below(group.size())]};
 }
 
-void Episodes::Inject(const Nemesis& nemesis, const Target& target, const SystemView& view) {
-  Fault fault = DrawAimedFault(nemesis, target.group, target.node, config_, draw_);
+void Episodes::Inject(const Nemesis& nemesis, const Target& target, const SystemView& view,
+                      const PlannedOutage* outage) {
+  Fault fault = outage == nullptr ? DrawAimedFault(nemesis, target.group, target.node, config_, draw_)
+                                  : DrawPlannedFault(*outage, nemesis, *target.node, config_, draw_);
+  if (&nemesis == &NemesisOf(nemesis_name::kHangUp)) {
+    NodeNameList from = DependentsOf(target.group, config_, view);
+    std::erase_if(from, [&](const std::string& node) { return !Lists(config_.allowed.at(nemesis.name), node); });
+    if (!from.empty() && !OneIn(4)) fault.details.Set("from", Json::Array(from.begin(), from.end()));
+  }
   fault.at = changed_ = earliest_;
   target_ = target;
   elected_.reset();
+  if (target.node.has_value()) last_hit_[*target.node] = changed_;
+  if (open_.empty()) opened_ = changed_;
+  Hold(fault, view, outage);
+  open_.push_back(fault);
+  planned_.faults.push_back(std::move(fault));
+}
+
+// Decides how long the fault lasts.
+void Episodes::Hold(const Fault& fault, const SystemView& view, const PlannedOutage* outage) {
+  const Nemesis& nemesis = NemesisOf(fault);
+  const Target& target = target_;
   // No other node can take over from a single service or from a majority, so there is no reaction to wait for.
   const bool can_react = target.node.has_value() && target.group.size() > 1;
   hit_leader_ = can_react && target.node == LeaderOf(target.group, view, sent_at_change_);
-  if (target.node.has_value()) last_hit_[*target.node] = changed_;
   const Duration needed = nemesis.begin.lasts(fault);
-  if (open_.empty()) opened_ = changed_;
+  const bool is_long = outage != nullptr && outage->is_long;
   // Outages come first, but a clock or a disk can also be wrong for long.
   const bool is_best_kind = nemesis.is_outage || std::ranges::none_of(kinds_, &Nemesis::is_outage);
   // Client libraries give up only after their timeouts and retries. Periodic work meets a wrong clock only at its turn.
   const bool acts_late = config_.groups.size() > 1 || !nemesis.is_outage;
-  if (may_outlast_ && is_best_kind && outlasts_from_.value_or(time_limit_) <= view.now) {
+  if (may_outlast_ && (is_long || (is_best_kind && outlasts_from_.value_or(time_limit_) <= view.now))) {
     PROBE("episodes: a drawn long outage");
     wants_second_ = can_react && !spares_majority_ && open_.empty() && OneIn(2);
-    BeginLongOutage(LongOutage::Goal::kDrawnTime, view);
+    BeginLongOutage(is_long && !can_react ? LongOutage::Goal::kGivingUp : LongOutage::Goal::kDrawnTime, view);
+  } else if (is_long) {
+    Enter(State::kLingering, changed_ + LongestOutageOf(config_));
+  } else if (outage != nullptr && !can_react) {
+    // Cuts wait for the attempts to reconnect.
+    Enter(State::kLingering, changed_ + (fault.details.Find("cuts") ? unit_ * 3 : Magnitude(unit_ / 8, unit_ * 2)));
   } else if (OneIn(6)) {
     Enter(State::kLingering, changed_ + std::max(needed, Magnitude(kLookEvery, unit_ / 4)));
   } else if (!can_react && acts_late && Draw(seed_, "outage", episodes_).Below(3) == 0) {
@@ -176,12 +254,10 @@ void Episodes::Inject(const Nemesis& nemesis, const Target& target, const System
   } else {
     shortest_hold_ = std::max(needed, hit_leader_ ? Duration() : Magnitude(unit_ / 16, unit_));
     // A system that has needed one long outage will need another, so the load is saved for the time after it.
-    const bool is_slow = may_outlast_ && long_outages_ > 0;
+    const bool is_slow = may_outlast_ && (long_outages_ > 0 || plan_.long_outage.has_value());
     const Duration hold = is_slow ? unit_ : std::min(config_.time_limit / 3, kLongestOrdinaryHold);
     Enter(State::kHolding, changed_ + std::max(needed, hold));
   }
-  open_.push_back(fault);
-  planned_.faults.push_back(std::move(fault));
 }
 
 void Episodes::AwaitReaction(const SystemView& view) {
@@ -199,7 +275,7 @@ void Episodes::AwaitReaction(const SystemView& view) {
   const Duration since = elected_.value_or(changed_ + std::max(unit_ / 16, held / 2));
   const bool serves = view.served_since.has_value() ? *view.served_since >= since : held >= unit_;
   if (view.now < until_ && (held < shortest_hold_ || awaits_election || !serves)) return;
-  if (!serves && may_outlast_ && open_.size() == 1) {
+  if (!serves && may_outlast_ && open_.size() == 1 && !plan_.long_outage.has_value()) {
     PROBE("episodes: a hold becomes a long outage");
     // Otherwise a system that always needs a long outage would never get one that lasts beyond its failover.
     const bool is_drawn = outlasts_from_.has_value();
@@ -241,9 +317,9 @@ void Episodes::ContinueLongOutage(const SystemView& view) {
 // Hits the new leader, or the node that faults have spared the longest. That node may be the only one with all writes.
 void Episodes::InjectSecond(const SystemView& view) {
   wants_second_ = false;
-  const Nemesis* kind = ChooseKind(target_.group);
+  const Nemesis* kind = ChooseKind(target_.group, view);
   if (kind == nullptr) return;
-  const NodeNameList group = CandidatesIn(target_.group, *kind, config_);
+  const NodeNameList group = TargetsIn(target_.group, *kind, view);
   NodeNameList others = group;
   std::erase(others, *target_.node);
   if (others.empty()) return;
@@ -276,6 +352,7 @@ void Episodes::Heal() {
 
 void Episodes::Suspend(Duration until) {
   open_.clear();
+  again_ = nullptr;
   changed_ = std::max(changed_, until);
   Enter(State::kRecovering, changed_);
 }
@@ -294,9 +371,13 @@ void Episodes::OnRareLine(const std::string& node, Duration now) {
   next_look_ = now;
 }
 
-const Nemesis* Episodes::ChooseKind(const NodeNameList& group) {
+NodeNameList Episodes::TargetsIn(const NodeNameList& group, const Nemesis& kind, const SystemView& view) const {
+  return is_idle_ ? CandidatesIn(group, kind, config_) : AffectedIn(group, kind, config_, view);
+}
+
+const Nemesis* Episodes::ChooseKind(const NodeNameList& group, const SystemView& view) {
   std::vector<const Nemesis*> kinds = kinds_;
-  std::erase_if(kinds, [&](const Nemesis* kind) { return CandidatesIn(group, *kind, config_).empty(); });
+  std::erase_if(kinds, [&](const Nemesis* kind) { return TargetsIn(group, *kind, view).empty(); });
   return kinds.empty() ? nullptr : kinds[draw_.Below(kinds.size())];
 }
 

@@ -10,6 +10,7 @@
 
 #include "sim/faults/fault_scheduler.h"
 #include "sim/faults/long_outage.h"
+#include "sim/faults/outage_plan.h"
 
 namespace gyre {
 
@@ -22,6 +23,7 @@ class Episodes final : public FaultScheduler {
   void OnRareLine(const std::string& node, Duration now) override;
   void Suspend(Duration until) override;
   Duration longest_wait() const override { return longest_wait_; }
+  std::map<std::string, bool> planned_outages() const override { return tried_; }
 
  private:
   enum class State : uint8_t { kRecovering, kCalm, kAwaitingLogLine, kHolding, kOutlasting, kLingering };
@@ -32,10 +34,16 @@ class Episodes final : public FaultScheduler {
 
   void AwaitService(const SystemView& view);
   void BeginEpisode(const SystemView& view, const std::optional<std::string>& logger);
+  bool BeginPlannedOutage(const SystemView& view);
+  void ChooseKinds(const SystemView& view);
+  void EndEpisode();
+  void StrikeAgain(const SystemView& view);
   bool WantsUpgrade(const SystemView& view) const;
   void UpgradeNext();
   Target ChooseTarget(const SystemView& view, const NodeNameList& group);
-  void Inject(const Nemesis& nemesis, const Target& target, const SystemView& view);
+  void Inject(const Nemesis& nemesis, const Target& target, const SystemView& view,
+              const PlannedOutage* outage = nullptr);
+  void Hold(const Fault& fault, const SystemView& view, const PlannedOutage* outage);
   void AwaitReaction(const SystemView& view);
   void BeginLongOutage(LongOutage::Goal goal, const SystemView& view);
   void ContinueLongOutage(const SystemView& view);
@@ -43,7 +51,8 @@ class Episodes final : public FaultScheduler {
   void Heal();
   void Enter(State state, Duration until);
   // A kind of this seed that can target some node of `group`, or nullptr.
-  const Nemesis* ChooseKind(const NodeNameList& group);
+  const Nemesis* ChooseKind(const NodeNameList& group, const SystemView& view);
+  NodeNameList TargetsIn(const NodeNameList& group, const Nemesis& kind, const SystemView& view) const;
   Duration Magnitude(Duration least, Duration most);
   bool OneIn(uint64_t count) { return draw_.Below(count) == 0; }
 
@@ -53,7 +62,13 @@ class Episodes final : public FaultScheduler {
   const bool spares_majority_;
   const uint64_t warm_up_;  // operations that succeed before the first fault
   Draw draw_;
-  std::vector<const Nemesis*> kinds_;
+  std::vector<const Nemesis*> usable_;  // in this seed's order of preference
+  size_t kind_count_ = 0;
+  std::vector<const Nemesis*> kinds_;  // the first `kind_count_` that can act
+  bool is_idle_ = false;               // no kind can act, so the results should say that the faults had no effect
+  OutagePlan plan_;                    // without the outages that have begun
+  std::map<std::string, bool> tried_;
+  const Nemesis* again_ = nullptr;  // hits the last target while it recovers
   uint64_t episodes_ = 0;
   size_t upgraded_ = 0;  // nodes of EpisodeConfig::upgrade_order
   std::optional<Duration> next_look_ = Duration();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/faults/aimed_faults.h"
+#include "sim/faults/fault_names.h"
 
 namespace gyre {
 
@@ -32,6 +33,36 @@ std::vector<const Nemesis*> UsableKinds(const EpisodeConfig& config) {
     if (std::ranges::any_of(config.groups, has_candidates)) kinds.push_back(&nemesis);
   }
   return kinds;
+}
+
+NodeNameList AffectedIn(const NodeNameList& group, const Nemesis& nemesis, const EpisodeConfig& config,
+                        const SystemView& view) {
+  const std::string_view kind = nemesis.name;
+  NodeNameList nodes = CandidatesIn(group, nemesis, config);
+  std::erase_if(nodes, [&](const std::string& name) {
+    if (kind == nemesis_name::kChildProcess) return !view.nodes.at(name).has_child;
+    if (kind == nemesis_name::kReset) return !view.nodes.at(name).uses_tcp;
+    return kind == nemesis_name::kHangUp && view.callers != nullptr && !view.callers->contains(name);
+  });
+  return nodes;
+}
+
+bool CanAct(const Nemesis& nemesis, const EpisodeConfig& config, const SystemView& view) {
+  return std::ranges::any_of(
+      config.groups, [&](const NodeNameList& group) { return !AffectedIn(group, nemesis, config, view).empty(); });
+}
+
+NodeNameList DependentsOf(const NodeNameList& group, const EpisodeConfig& config, const SystemView& view) {
+  NodeNameList dependents = config.dependents;
+  std::erase_if(dependents, [&](const std::string& other) {
+    const auto is_used = [&](const std::string& node) {
+      const bool is_called =
+          view.callers != nullptr && view.callers->contains(node) && view.callers->at(node).contains(other);
+      return is_called || std::ranges::count(config.links, std::pair(other, node)) > 0;
+    };
+    return std::ranges::count(group, other) > 0 || std::ranges::none_of(group, is_used);
+  });
+  return dependents;
 }
 
 bool HasTarget(const EpisodeConfig& config, std::string_view target) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,9 +17,11 @@ namespace gyre {
 // The scheduler's view of the system. Times count from the start of the main phase.
 struct SystemView {
   struct NodeView {
-    bool leads = false;  // as the node reports
-    bool is_up = true;   // running, and initialized after its last restart
-    uint64_t sent = 0;   // messages and packets
+    bool leads = false;     // as the node reports
+    bool is_up = true;      // running, and initialized after its last restart
+    uint64_t sent = 0;      // messages and packets
+    bool has_child = true;  // a process
+    bool uses_tcp = true;
   };
   Duration now;
   std::optional<Duration> served_since;  // as in ServiceWatch
@@ -31,6 +34,8 @@ struct SystemView {
   uint64_t events = 0;                         // in the main phase; a deterministic measure of CPU time
   uint64_t takeovers = 0;                      // a new leader, or operations that succeed again, during an outage
   uint64_t other_signs = 0;                    // a new kind of log line, or traffic on a new link, during an outage
+  // Borrowed. By node: the nodes that have opened a TCP connection to it.
+  const std::map<std::string, std::set<std::string>>* callers = nullptr;
 };
 
 struct FaultOrders {
@@ -52,6 +57,8 @@ class FaultScheduler {
   virtual void Suspend(Duration until) = 0;
   // The longest time for which the scheduler held back faults because the system did not work.
   virtual Duration longest_wait() const = 0;
+  // As in Coverage.
+  virtual std::map<std::string, bool> planned_outages() const { return {}; }
 };
 
 // The node that reports that it leads, or else the node that has sent the most since `sent_before`.
@@ -60,6 +67,14 @@ std::optional<std::string> LeaderOf(const NodeNameList& nodes, const SystemView&
 
 // The kinds in --nemesis that can target some group, except upgrades.
 std::vector<const Nemesis*> UsableKinds(const EpisodeConfig& config);
+
+// The nodes of `group` that the nemesis may target, and on which it would have an effect now.
+NodeNameList AffectedIn(const NodeNameList& group, const Nemesis& nemesis, const EpisodeConfig& config,
+                        const SystemView& view);
+bool CanAct(const Nemesis& nemesis, const EpisodeConfig& config, const SystemView& view);
+
+// The nodes under test, outside `group`, that connect to it or are declared to depend on it.
+NodeNameList DependentsOf(const NodeNameList& group, const EpisodeConfig& config, const SystemView& view);
 
 bool HasTarget(const EpisodeConfig& config, std::string_view target);
 

@@ -36,7 +36,7 @@ LongOutage::LongOutage(Goal goal, const EpisodeConfig& config, const SystemView&
       next_sign_(begun + kEarliestReaction) {
   const Duration longest = LongestOutageOf(config);
   CHECK(longest > kLongestOrdinaryHold);
-  const bool is_drawn = goal == Goal::kDrawnTime;
+  const bool is_drawn = goal == Goal::kDrawnTime || (goal == Goal::kGivingUp && draw.Below(2) == 0);
   until_ = begun + (is_drawn ? Duration(DrawMagnitude(kLongestOrdinaryHold.ns(), longest.ns(), draw)) : longest);
   if (config.longest_outage == Duration()) return;
   last_event_ = view.events + DrawBudget(config.time_limit, view, draw);
@@ -49,13 +49,16 @@ LongOutage::Status LongOutage::Look(const SystemView& view, Duration earliest, D
   const bool is_late = view.now >= begun_ + kEarliestReaction;
   const bool has_takeover = std::exchange(takeovers_, view.takeovers) != view.takeovers && is_late;
   const bool has_sign = std::exchange(other_signs_, view.other_signs) != view.other_signs && view.now >= next_sign_;
-  Status status = view.now >= until_ || view.events >= last_event_ ? Status::kOver : Status::kHolding;
-  if (has_takeover && (goal_ == Goal::kTakeover || draw.Below(2) == 0)) status = Status::kReacted;
+  const bool is_long = goal_ != Goal::kGivingUp || view.now >= begun_ + kLongestOrdinaryHold;
+  Status status = view.now >= until_ || (view.events >= last_event_ && is_long) ? Status::kOver : Status::kHolding;
+  if (has_takeover && goal_ != Goal::kGivingUp && (goal_ == Goal::kTakeover || draw.Below(2) == 0))
+    status = Status::kReacted;
   if (has_sign && goal_ == Goal::kDrawnTime && draw.Below(8) == 0) status = Status::kReacted;
   if (has_sign) next_sign_ = view.now + (view.now - begun_) / 2;
   if (status != Status::kHolding) {
     End(earliest, pace_changes);
-  } else if ((has_takeover || has_sign) && slow_since_.has_value() && ++reactions_ <= kMaxReactions) {
+  } else if ((has_takeover || has_sign) && goal_ != Goal::kGivingUp && slow_since_.has_value() &&
+             ++reactions_ <= kMaxReactions) {
     // A new slow period starts at the full rate, so clients observe the reaction closely.
     End(earliest, pace_changes);
     PROBE("episodes: a reaction restarts the slow period");

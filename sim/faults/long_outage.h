@@ -22,6 +22,7 @@ class LongOutage {
   enum class Goal : uint8_t {
     kDrawnTime,  // a reaction ends the outage only sometimes, because later timeouts are of interest too
     kTakeover,
+    kGivingUp,  // of a dependent: half of these last as long as allowed, and no reaction ends them
   };
   enum class Status : uint8_t { kHolding, kReacted, kOver };
 

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -87,8 +88,10 @@ class Cluster {
   virtual bool IsStoppedFor(uint32_t node, Successor successor) = 0;
   // Returns whether the node had a connection.
   virtual bool ResetConnections(uint32_t node) = 0;
-  // Whether clients abandon some of their requests to the node. Returns false if that is so already.
-  virtual bool SetHangUps(uint32_t node, bool is_on) = 0;
+  // As in ConnectionCuts::Set.
+  virtual void CutNewConnections(uint32_t node, std::vector<int64_t> messages) = 0;
+  // As in HangUps::Enable.
+  virtual bool SetHangUps(uint32_t node, bool is_on, std::set<uint32_t> from) = 0;
   virtual bool Pause(uint32_t node) = 0;
   virtual bool Resume(uint32_t node) = 0;
   virtual bool IsKilled(uint32_t node) = 0;

@@ -1,5 +1,8 @@
 // Connection resets: both ends of every open TCP connection of some nodes get an RST, as when a load balancer or a NAT
-// gateway loses its state. The nodes keep running, and new connections work.
+// gateway loses its state. The nodes keep running, and new connections work, unless the fault also cuts those.
+#include <algorithm>
+
+#include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
@@ -8,6 +11,7 @@ namespace gyre {
 namespace {
 
 constexpr char kResetEvery[] = "every";
+constexpr char kCuts[] = "cuts";
 constexpr Duration kShortestResetInterval = Milliseconds(1);
 
 void DrawResets(const std::vector<std::string>& nodes, const NemesisOptions& options, Draw& draw, Fault* fault) {
@@ -15,7 +19,20 @@ void DrawResets(const std::vector<std::string>& nodes, const NemesisOptions& opt
   if (draw.Below(2) == 0) fault->details.Set(kResetEvery, DrawMagnitude(Milliseconds(50).ns(), Seconds(2).ns(), draw));
 }
 
+std::vector<int64_t> CutsOf(const Fault& fault) {
+  std::vector<int64_t> messages;
+  if (const Json* cuts = fault.details.Find(kCuts)) {
+    for (const Json& each : cuts->AsArray()) messages.push_back(each.AsInt());
+  }
+  return messages;
+}
+
 std::string ProblemWithResets(const Fault& fault, const std::vector<std::string>& nodes) {
+  const auto is_count = [](const Json& each) { return each.is_int() && each.AsInt() > 0; };
+  if (const Json* cuts = fault.details.Find(kCuts);
+      cuts && (!cuts->is_array() || !std::ranges::all_of(cuts->AsArray(), is_count))) {
+    return "needs a list of message counts in \"cuts\", such as [1, 3]";
+  }
   const Json* every = fault.details.Find(kResetEvery);
   const bool is_time = every == nullptr || (every->is_int() && every->AsInt() >= kShortestResetInterval.ns() &&
                                             every->AsInt() <= kYear.ns());
@@ -24,7 +41,9 @@ std::string ProblemWithResets(const Fault& fault, const std::vector<std::string>
 
 std::string ResetsInWords(const Fault& fault) {
   const Json* every = fault.details.Find(kResetEvery);
-  return Concat(NodesInWords(fault), every == nullptr ? "" : Concat(", every ", ToString(Duration(every->AsInt()))));
+  const std::vector<int64_t> cuts = CutsOf(fault);
+  return Concat(NodesInWords(fault), every == nullptr ? "" : Concat(", every ", ToString(Duration(every->AsInt()))),
+                cuts.empty() ? "" : ", then new connections after message ", absl::StrJoin(cuts, ", "));
 }
 
 absl::StatusOr<NemesisRecord> ResetConnections(const Fault& fault, Cluster& cluster) {
@@ -37,8 +56,21 @@ absl::StatusOr<NemesisRecord> ResetConnections(const Fault& fault, Cluster& clus
   return NemesisRecord{fault.kind, std::move(reset)};
 }
 
-// The end cancels the repetition (Cluster::Later).
-absl::StatusOr<NemesisRecord> StopResets(const Fault&, Cluster&) { return NemesisRecord{Json(), "resets-ended"}; }
+absl::StatusOr<NemesisRecord> StartResets(const Fault& fault, Cluster& cluster) {
+  ActOnNodes(fault, cluster, "", [&](uint32_t node) {
+    cluster.CutNewConnections(node, CutsOf(fault));
+    return true;
+  });
+  return ResetConnections(fault, cluster);
+}
+
+// The end also cancels the repetition (Cluster::Later).
+absl::StatusOr<NemesisRecord> StopResets(const Fault&, Cluster& cluster) {
+  for (uint32_t node = 0; node < cluster.nodes().size(); ++node) {
+    if (cluster.Concerns(node)) cluster.CutNewConnections(node, {});
+  }
+  return NemesisRecord{Json(), "resets-ended"};
+}
 
 }  // namespace
 
@@ -49,8 +81,8 @@ extern constinit const Nemesis kResetNemesis{
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("reset", options); },
     .begin = {.f = "start-resets",
               .example = R"({"at": 0, "f": "start-resets", "kind": "one", "nodes": ["n1"]})",
-              .members = "nodes every",
-              .apply = ResetConnections,
+              .members = "nodes every cuts",
+              .apply = StartResets,
               .draw = DrawResets,
               .problem = ProblemWithResets,
               .words = ResetsInWords},

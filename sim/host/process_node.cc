@@ -538,6 +538,9 @@ void ProcessNode::Observe() {
 // read is left out.
 void ProcessNode::KeepFiles() {
   namespace fs = std::filesystem;
+  if (spec_.last_files != nullptr && state_->stub != 0) {
+    *spec_.last_files = ArchiveOf(absl::StrCat("/proc/", state_->stub, "/root", state_->directory));
+  }
   if (config_.keep_files.empty() || state_->stub == 0) return;
   // Where it is not the only one in /tmp, what is elsewhere may be another's.
   const bool alone = state_->directory == kNodeDirectory;

@@ -54,6 +54,7 @@ class ProcessNode : public Node, public Machine {
   std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) override;
   std::optional<Json> DamageFile(const FileDamage& damage) override;
   Duration Terminate() override;
+  bool HasChildProcess() const override;
   void SignalProcess(ProcessFault fault) override { process_faults_.push_back(std::move(fault)); }
   bool Replace(Successor successor) override;
   void AnswerFaultRequest(std::string error) override;

@@ -131,23 +131,36 @@ void ProcessNode::SendStopSignal() {
 
 // In a container, the first process is gyre's init. Its oldest child is the service's main program, and its other
 // children are health checks and test commands.
-void ProcessNode::ApplyProcessFault(const ProcessFault& fault) {
-  NodeState& node = *state_;
-  const Process* supervisor = spec_.container.has_value() ? nullptr : node.main;
-  std::vector<std::pair<Process*, std::string>> candidates;
+static std::vector<Process*> ChildrenOf(const NodeState& node) {
+  const Process* supervisor = node.spec->container.has_value() ? nullptr : node.main;
+  std::vector<Process*> children;
   for (const auto& process : node.processes) {
     if (!process->alive || process.get() == node.main) continue;
-    if (fault.action == ProcessFault::Action::kResume) {
-      if (std::exchange(process->is_paused_by_fault, false)) ContinueProcess(node, *process);
-    } else if (supervisor == nullptr) {
+    if (supervisor == nullptr) {
       supervisor = process.get();
     } else if (supervisor == node.main || process->branch == supervisor->branch) {
-      std::string name = ReadFile(Concat("/proc/", process->pid, "/comm")).value_or("");
-      absl::StripTrailingAsciiWhitespace(&name);
-      if (fault.command.empty() || name == fault.command) candidates.emplace_back(process.get(), std::move(name));
+      children.push_back(process.get());
     }
   }
-  if (fault.action == ProcessFault::Action::kResume) return;
+  return children;
+}
+
+bool ProcessNode::HasChildProcess() const { return state_ != nullptr && !ChildrenOf(*state_).empty(); }
+
+void ProcessNode::ApplyProcessFault(const ProcessFault& fault) {
+  NodeState& node = *state_;
+  if (fault.action == ProcessFault::Action::kResume) {
+    for (const auto& process : node.processes) {
+      if (process->alive && std::exchange(process->is_paused_by_fault, false)) ContinueProcess(node, *process);
+    }
+    return;
+  }
+  std::vector<std::pair<Process*, std::string>> candidates;
+  for (Process* process : ChildrenOf(node)) {
+    std::string name = ReadFile(Concat("/proc/", process->pid, "/comm")).value_or("");
+    absl::StripTrailingAsciiWhitespace(&name);
+    if (fault.command.empty() || name == fault.command) candidates.emplace_back(process, std::move(name));
+  }
   if (candidates.empty()) return node.Find("process", "no-process");
   const auto& [process, name] = candidates[fault.chance % candidates.size()];
   const bool kills = fault.action == ProcessFault::Action::kKill;

@@ -76,6 +76,7 @@ void WriteExercise(const Coverage& coverage, Json* json) {
   if (!services.empty()) json->Set("services", std::move(services));
   const std::map<std::string, bool>& lines = coverage.model_lines;
   if (!lines.empty()) json->Set("model_lines", Json::Object(lines.begin(), lines.end()));
+  if (!coverage.outages.empty()) json->Set("outages", Json::Object(coverage.outages.begin(), coverage.outages.end()));
   if (coverage.longest_wait > Duration()) json->Set("longest_wait_s", InSeconds(coverage.longest_wait));
 }
 
@@ -87,6 +88,7 @@ void ReadExercise(const Json& json, Coverage* coverage) {
   }
   for (const Json& row : ListIn(json, "services")) coverage->services.push_back(ServiceFromJson(row));
   coverage->model_lines = ModelLinesFromJson(FieldIn(json, "model_lines"));
+  coverage->outages = ModelLinesFromJson(FieldIn(json, "outages"));
   coverage->longest_wait = TimeIn(json, "longest_wait_s");
 }
 

@@ -99,6 +99,7 @@ struct Coverage {
   std::vector<ServiceSeen> services = {};
   std::map<std::string, bool> model_lines = {};  // of a workload program, by "seats.py:27": whether the line ran
   Duration longest_wait = {};  // as in FaultScheduler
+  std::map<std::string, bool> outages = {};  // the pairs of the plan (outage_plan.h): whether this run had each
 
   bool operator==(const Coverage& other) const = default;
 };

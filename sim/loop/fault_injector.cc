@@ -31,6 +31,21 @@ FaultInjector::FaultInjector(const SimulationConfig* config, const std::vector<s
   transit->OnNewLink(
       [this](NodeId src, NodeId dest, Instant now) { outages_.OnNewLink(src.value(), dest.value(), now); });
   clients->watch().Listen([this](const Attempt& attempt) { outages_.OnAttempt(attempt); });
+  if (!config->episodes.has_value()) return;
+  packets->OnConnection([this, nodes](uint32_t initiator, uint32_t acceptor) {
+    callers_[nodes->at(acceptor)].insert(nodes->at(initiator));
+    tcp_users_.insert({initiator, acceptor});
+  });
+}
+
+void FaultInjector::RestartIfSupervised(uint32_t node, Instant now) {
+  const std::optional<Duration> delay = system_.servers->TakeRestartDelay(node);
+  if (!delay.has_value()) return;
+  const auto restart = [node, servers = system_.servers, last = system_.servers->incarnation(node)](Cluster& cluster) {
+    return servers->incarnation(node) == last ? cluster.Start(node, Files::kKept).status() : absl::OkStatus();
+  };
+  system_.later.emplace(now + *delay, LaterAct{nullptr, "", restart});
+  ArmLaterActs();
 }
 
 void FaultInjector::AddToPlan(const std::vector<Fault>& faults, Instant now) {
@@ -98,7 +113,9 @@ void FaultInjector::RunScheduler(Instant last) {
 
 void FaultInjector::AddOutages(Instant end, Coverage* coverage) {
   coverage->services = outages_.Finish(end);
-  if (scheduler_ != nullptr) coverage->longest_wait = scheduler_->longest_wait();
+  if (scheduler_ == nullptr) return;
+  coverage->longest_wait = scheduler_->longest_wait();
+  coverage->outages = scheduler_->planned_outages();
 }
 
 std::set<std::string> FaultInjector::TookPlace() const {
@@ -116,6 +133,7 @@ SystemView FaultInjector::ViewAt(Instant now) const {
   view.is_behind = clients_->watch().IsBehind();
   if (const std::optional<Instant> since = clients_->watch().FailingSince()) view.failing_since = *since - start_;
   view.events = events_;
+  view.callers = &callers_;
   view.takeovers = outages_.takeovers();
   view.other_signs = outages_.other_signs();
   if (const std::optional<Instant> since = clients_->watch().ServedSince()) {
@@ -124,9 +142,10 @@ SystemView FaultInjector::ViewAt(Instant now) const {
   const auto add = [&](const NodeNameList& names) {
     for (const std::string& name : names) {
       const auto node = static_cast<uint32_t>(std::ranges::find(*system_.nodes, name) - system_.nodes->begin());
-      const Servers& servers = *system_.servers;
+      Servers& servers = *system_.servers;
       const bool is_up = !servers.IsKilled(node) && !servers.IsStopped(node) && !system_.harness->IsReviving(node);
-      view.nodes[name] = {servers.leads(node), is_up, system_.transit->sent_by(NodeId(node))};
+      view.nodes[name] = {servers.leads(node), is_up, system_.transit->sent_by(NodeId(node)),
+                          servers.HasChildProcess(node), tcp_users_.contains(node)};
     }
   };
   for (const NodeNameList& group : config_->episodes->groups) add(group);

@@ -30,6 +30,8 @@ class FaultInjector {
   // REQUIRES: the faults are beyond the reach of all past steps.
   void AddToPlan(const std::vector<Fault>& faults, Instant now);
   void OnEvent(const ApplyFault& event, Instant now);
+  // Must be called after a node has died.
+  void RestartIfSupervised(uint32_t node, Instant now);
   // Must be called after anything else that may have added a later act.
   void ArmLaterActs();
   // Lets the scheduler act between the event at `last` and the next one. Must be called once per event of the main
@@ -91,6 +93,8 @@ class FaultInjector {
   std::unique_ptr<FaultScheduler> scheduler_;
   uint64_t events_ = 0;  // of the main phase
   OutageWatch outages_;
+  std::map<std::string, std::set<std::string>> callers_;  // as in SystemView
+  std::set<uint32_t> tcp_users_;
   std::optional<Instant> healed_at_;
   ActiveFaults active_;
   absl::Status status_;

@@ -63,7 +63,12 @@ class FaultTarget : public Cluster {
   bool Stop(uint32_t node, Successor successor) override { return servers_.Stop(node, successor, now_); }
   bool IsStoppedFor(uint32_t node, Successor successor) override { return servers_.successor(node) == successor; }
   bool ResetConnections(uint32_t node) override { return servers_.ResetConnections(node, now_); }
-  bool SetHangUps(uint32_t node, bool is_on) override { return system_.packets->hang_ups().Enable(node, is_on); }
+  void CutNewConnections(uint32_t node, std::vector<int64_t> messages) override {
+    system_.packets->cuts().Set(node, std::move(messages));
+  }
+  bool SetHangUps(uint32_t node, bool is_on, std::set<uint32_t> from) override {
+    return system_.packets->hang_ups().Enable(node, is_on, std::move(from));
+  }
   bool Pause(uint32_t node) override { return servers_.Pause(node, now_); }
   bool Resume(uint32_t node) override { return servers_.Resume(node, now_); }
   bool IsKilled(uint32_t node) override { return servers_.IsKilled(node); }

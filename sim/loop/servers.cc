@@ -97,7 +97,8 @@ Servers::Servers(const SimulationConfig* config, std::vector<std::unique_ptr<Nod
     servers_[i].role = role;
     servers_[i].initialised = role != NodeRole::kServer;
     if (role == NodeRole::kClient) servers_[i].death = "not started";
-    if (role == NodeRole::kClient) packet_transit->hang_ups().AddClient(i);
+    if (std::ranges::count(config->supervised, name) > 0) servers_[i].policy.emplace("always");
+    if (role == NodeRole::kClient || name == config->test) packet_transit->hang_ups().AddClient(i);
     servers_[i].node = (*nodes)[i].get();
     if (servers_[i].node == nullptr) Vacate(i);
     servers_[i].alarm = queue->MakeAlarm(name, WakeNode{i});
@@ -129,6 +130,7 @@ absl::Status Servers::StartNode(uint32_t node, Files files, Instant now) {
     return absl::Status(started.code(), absl::StrCat("starting ", names_[node], ": ", started.message()));
   }
   server.death.clear();
+  server.started = now;
   server.exit_status = kStatusOfSignals + SIGKILL;
   if (server.role == NodeRole::kService && !server.is_created) return absl::OkStatus();  // it was always there
   Record(JournalRecord::Kind::kStart, node, absl::StrCat(server.incarnation), now);
@@ -381,6 +383,11 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
   const bool is_client = server.role == NodeRole::kClient;
   if (is_client && !death.by_signal && death.code == 0) return;
   if (death.by_request || server.is_created) return;
+  if (server.policy.has_value() && !is_excused && assertions_.excuses_exit(node, server.exit_status, now)) {
+    server.killed = true;
+    server.restart_delay = Milliseconds(*server.policy->OnExit(death.code, (now - server.started).ns() / 1'000'000));
+    return;
+  }
   const char* const what = death.disk_failed ? "ended-by-disk"
                            : is_excused      ? "ended-with-child"
                            : is_client       ? "client-ended"
@@ -414,6 +421,15 @@ void Servers::ExcuseRestarts(std::function<bool()> follows_fault) {
     AddFinding(node, {"exit", std::move(facts), false}, now);
     return true;
   };
+}
+
+std::vector<uint32_t> Servers::UnstableNodes(Instant now) const {
+  std::vector<uint32_t> nodes;
+  for (uint32_t i = 0; i < config_->nodes.size(); ++i) {
+    const bool is_stable = death(i).empty() && now - servers_[i].started >= Milliseconds(RestartPolicy::kStableRunMs);
+    if (IsSupervised(i) && HasExcusedRestart(i) && !is_stable) nodes.push_back(i);
+  }
+  return nodes;
 }
 
 // A fault has ended the node.

@@ -20,6 +20,7 @@
 #include "sim/events/event_queue.h"
 #include "sim/events/findings.h"
 #include "sim/faults/nemesis.h"
+#include "sim/init/restart_policy.h"
 #include "sim/loop/assertions.h"
 #include "sim/loop/container_engine.h"
 #include "sim/loop/coverage.h"
@@ -149,6 +150,12 @@ class Servers {
   // While `follows_fault` holds, an exit under a restart policy is a warning, unless it is a crash.
   void ExcuseRestarts(std::function<bool()> follows_fault);
   bool HasExcusedRestart(uint32_t node) const { return servers_[node].has_excused_restart; }
+  // The delay until a supervised node restarts, once after each excused exit.
+  std::optional<Duration> TakeRestartDelay(uint32_t node) { return std::exchange(servers_[node].restart_delay, {}); }
+  // The supervised nodes that have exited, and have not stayed up since.
+  std::vector<uint32_t> UnstableNodes(Instant now) const;
+  bool IsSupervised(uint32_t node) const { return servers_[node].policy.has_value(); }
+  bool HasChildProcess(uint32_t node) { return death(node).empty() && MachineOf(node).HasChildProcess(); }
   const Assertions& assertions() const { return assertions_; }
   // The clients that still run and have exchanged no message. A client that uses messages may run until the end, as a
   // node does.
@@ -169,6 +176,9 @@ class Servers {
     bool has_excused_restart = false;   // the recovery check must then see it stay up
     bool has_excused_exit = false;      // then it counts as killed
     bool has_process_fault = false;
+    std::optional<RestartPolicy> policy;  // of a supervised node; a container's init has its own
+    std::optional<Duration> restart_delay;
+    Instant started;
     std::optional<Successor> successor;  // from a graceful stop until its next start
     Instant kill_at = Instant::Max();   // the end of its grace period
     bool removed = false;               // by a fault, from the cluster

@@ -228,8 +228,10 @@ void Simulation::Dispatch(Instant now, const Event& event) {
       simulation->Arrive(now, deliver.slot);
     }
     void operator()(const WakeNode& wake) {
-      // A node that died will not answer.
-      if (simulation->servers_.Wake(wake.node, now)) simulation->OnHarnessProgress(now);
+      if (simulation->servers_.Wake(wake.node, now)) {
+        simulation->faults_.RestartIfSupervised(wake.node, now);
+        simulation->OnHarnessProgress(now);  // a node that died will not answer
+      }
       simulation->packet_transit_.hang_ups().OnEvent(wake.node);
     }
     void operator()(const TimeOut& timeout) {
@@ -256,7 +258,10 @@ void Simulation::Dispatch(Instant now, const Event& event) {
   if (is_ending && findings_.has_crash() && !skips_final_) CancelFinalPhase(now);
   if (phase_ == Phase::kAwaitTests) ContinueAwaiting(now);
   if (phase_ == Phase::kProbe && findings_.has_crash()) clients_.Drain();
-  if (phase_ == Phase::kHealth && (!harness_.awaits_health() || findings_.has_crash())) ReportRecovery(now);
+  if (phase_ != Phase::kHealth) return;
+  const bool is_unstable = now < *faults_.healed_at() + config_.recover_within && !servers_.UnstableNodes(now).empty();
+  if (is_unstable) queue_.SetAlarm(tests_alarm_, now + Seconds(1));
+  if ((!harness_.awaits_health() && !is_unstable) || findings_.has_crash()) ReportRecovery(now);
 }
 
 absl::Status Simulation::OnFaultRequest(std::string_view text, Instant now) {
@@ -385,7 +390,7 @@ void Simulation::CheckRecovery(Instant now) {
   const bool can_probe = probes_ != nullptr && (must_serve_ || clients_.watch().has_served());
   const bool is_open = !faults_.Past().empty() || (can_probe && !clients_.watch().has_served());
   const bool has_failed = findings_.invalidated() || failure_.has_failed();
-  const bool is_wanted = is_open && config_.recover_within > Duration() && !has_failed;
+  const bool is_wanted = is_open && config_.recover_within > Duration() && !has_failed && !config_.skips_recovery_check;
   if (!is_wanted || (!can_probe && WatchedServices().empty())) return End(EndReason::kCompleted, Json(), now);
   tests_deadline_ = Instant::Max();
   queue_.ClearAlarm(tests_alarm_);
@@ -412,6 +417,7 @@ void Simulation::CheckHealth(Instant now) {
   phase_ = Phase::kHealth;
   const Duration limit = std::max(Duration(), *faults_.healed_at() + config_.recover_within - now);
   for (const uint32_t node : WatchedServices()) {
+    if (servers_.IsSupervised(node)) continue;
     if (!servers_.IsStopped(node) && servers_.death(node).empty()) harness_.CheckHealth(node, limit, now);
   }
   tests_deadline_ = now + limit + kLongestHealthCheck;
@@ -421,13 +427,14 @@ void Simulation::CheckHealth(Instant now) {
 void Simulation::ReportRecovery(Instant now) {
   const std::optional<Duration> ended = faults_.EndOfFaults();
   const RecoveryCheck check = {ended.has_value() ? main_start_ + *ended : *faults_.healed_at(), now,
-                               faults_.Past()};
+                               faults_.Past(), !config_.test.empty()};
   const std::vector<std::string>& asked = config_.asked.empty() ? config_.nodes : config_.asked;
   std::vector<RunFinding> found = OutageFindings(clients_.watch().Outages(), asked, check);
   for (const auto& [node, output] : harness_.Unhealthy()) {
     const std::string& name = struck_[node];
     found.push_back(HasHealthCheck(node) ? UnhealthyFinding(name, output, check) : CrashLoopFinding(name, check));
   }
+  for (const uint32_t node : servers_.UnstableNodes(now)) found.push_back(CrashLoopFinding(struck_[node], check));
   // A crash during the check explains the outage better.
   if (findings_.invalidated()) found.clear();
   for (RunFinding& finding : found) {
@@ -526,7 +533,7 @@ void Simulation::CheckBudgets(Instant now) {
     End(EndReason::kInterrupted, Json::ObjectOf({{"what", "asked-to-end"}}), now);
   } else if (servers_.stuck().has_value()) {
     End(EndReason::kStuck, *servers_.stuck(), now);
-  } else if (sent() >= config_.max_messages) {
+  } else if (sent() >= config_.max_messages || events_ >= config_.max_events) {
     Json facts = Json::ObjectOf({{"what", "message-limit"}, {"sent", sent()}, {"at_ns", now.ns()}});
     End(EndReason::kMessageLimit, WithBusiestSender(std::move(facts)), now);
   } else if (IsStorm(now)) {

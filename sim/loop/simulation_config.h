@@ -39,6 +39,7 @@ struct SimulationConfig {
   uint32_t concurrency = 1;  // client threads
   NetworkConfig network;
   uint64_t max_messages = 10'000'000;
+  uint64_t max_events = UINT64_MAX;  // ends the run like max_messages
   uint64_t max_events_at_one_instant = 1'000'000;
   size_t max_line_bytes = 16u << 20;
   Duration init_timeout = Seconds(10);
@@ -57,7 +58,10 @@ struct SimulationConfig {
   bool fails_fast = false;                  // the main phase ends soon after the first certain failure
   bool refuses_when_down = false;           // a request to a dead node fails at once instead of timing out
   Duration recover_within;                  // the limit of the recovery check (sim/clients/recovery.h); 0: no check
+  bool skips_recovery_check = false;        // changes nothing before that check
   std::vector<std::string> health_checked;  // the containers whose health checks belong to the recovery check
+  std::vector<std::string> supervised;      // the nodes that restart after an exit
+  std::string test;                         // the node that runs the user's test; empty: none
   // Only with a container engine (disturber.h).
   Duration longest_delay;                     // of a packet or of a container's start
   std::vector<std::string> container_faults;  // names of nemeses

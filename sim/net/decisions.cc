@@ -53,6 +53,12 @@ bool IntegerMember(const Json& object, std::string_view name, int64_t* value) {
 
 }  // namespace
 
+std::string HexKeyOf(uint64_t key) {
+  std::string digits;
+  SetHexKey(key, &digits);
+  return digits;
+}
+
 std::string ToJsonLine(const Decision& decision) {
   std::string line;
   AppendJsonLine(decision, &line);

@@ -30,6 +30,9 @@ inline bool IsOfMessage(const Decision& decision) {
   return decision.kind == "delay" || decision.kind == "duplicate" || decision.kind == "loss";
 }
 
+// A key as Decision has it.
+std::string HexKeyOf(uint64_t key);
+
 std::string ToJsonLine(const Decision& decision);
 void AppendJsonLine(const Decision& decision, std::string* line);
 absl::StatusOr<Decision> ParseDecision(std::string_view line);

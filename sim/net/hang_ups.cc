@@ -22,8 +22,8 @@ bool HasData(const Packet& packet) { return packet.kind == Packet::Kind::kData &
 
 }  // namespace
 
-bool HangUps::Enable(uint32_t node, bool is_enabled) {
-  return is_enabled ? enabled_.insert(node).second : enabled_.erase(node) > 0;
+bool HangUps::Enable(uint32_t node, bool is_enabled, std::set<uint32_t> from) {
+  return is_enabled ? enabled_.emplace(node, from.empty() ? clients_ : from).second : enabled_.erase(node) > 0;
 }
 
 bool HangUps::OnSend(Packet* packet, Instant now) {
@@ -43,7 +43,7 @@ bool HangUps::OnSend(Packet* packet, Instant now) {
 }
 
 void HangUps::Decide(Packet* request, Instant now) {
-  if (!clients_.contains(request->src)) return;
+  if (!enabled_.at(request->dest).contains(request->src)) return;
   const NodeId client(request->src);
   const uint64_t content = Key(kHangUpKind).Add(Summarize(*request).hash).hash();
   const uint64_t key = transit_->network().FateKey(client, NodeId(request->dest), content, transit_->roster());

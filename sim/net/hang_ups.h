@@ -22,10 +22,10 @@ class HangUps {
   // Both pointers are borrowed.
   HangUps(Decisions* decisions, Transit* transit) : decisions_(decisions), transit_(transit) {}
 
-  // A server that connects to another server never hangs up.
   void AddClient(uint32_t node) { clients_.insert(node); }
-  // Only requests to enabled nodes can be abandoned. Returns whether that changed anything.
-  bool Enable(uint32_t node, bool is_enabled);
+  // Only requests to enabled nodes can be abandoned. The nodes in `from` hang up, or else the clients.
+  // Returns whether that changed anything.
+  bool Enable(uint32_t node, bool is_enabled, std::set<uint32_t> from = {});
 
   // May shorten the packet. Returns false if its sender has already hung up.
   bool OnSend(Packet* packet, Instant now);
@@ -50,7 +50,7 @@ class HangUps {
   Decisions* decisions_;
   Transit* transit_;
   std::set<uint32_t> clients_;
-  std::set<uint32_t> enabled_;
+  std::map<uint32_t, std::set<uint32_t>> enabled_;  // by server: the nodes that hang up
   std::map<ConnectionId, Doomed> doomed_;
   std::set<ConnectionId> closed_;  // their clients send nothing more
   std::vector<Packet> due_;

@@ -55,12 +55,17 @@ uint32_t PacketTransit::FlowOf(const Packet& packet) {
 }
 
 void PacketTransit::Send(Packet packet, Instant now) {
-  if (hang_ups_.OnSend(&packet, now)) Enqueue(std::move(packet), now);
+  if (packet.kind == Packet::Kind::kAccept && on_connection_) on_connection_(packet.dest, packet.src);
+  if (hang_ups_.OnSend(&packet, now) && cuts_.OnSend(packet)) Enqueue(std::move(packet), now);
 }
 
 // The moment of a hang-up is the moment at which the server sees it, so the FIN has no delay of its own.
 std::vector<Packet> PacketTransit::SendHangUps(Instant now) {
   std::vector<Packet> resets;
+  for (const Packet& reset : cuts_.TakeDue()) {
+    resets.push_back(AnswerTo(reset, Packet::Kind::kReset));
+    Enqueue(reset, now);
+  }
   for (const Packet& fin : hang_ups_.TakeDue()) {
     resets.push_back(AnswerTo(fin, Packet::Kind::kReset));
     const uint32_t index = FlowOf(fin);

@@ -21,6 +21,7 @@
 #include "sim/events/event_queue.h"
 #include "sim/history/journal.h"
 #include "sim/history/packet.h"
+#include "sim/net/connection_cuts.h"
 #include "sim/net/hang_ups.h"
 #include "sim/net/neighbours.h"
 #include "sim/net/retransmission.h"
@@ -52,7 +53,11 @@ class PacketTransit {
   void DelayData(DataDelay delay) { data_delay_ = std::move(delay); }
 
   HangUps& hang_ups() { return hang_ups_; }
-  // Sends the FIN of each client that hangs up now. Returns the resets that end those connections for the clients.
+  ConnectionCuts& cuts() { return cuts_; }
+  void OnConnection(std::function<void(uint32_t initiator, uint32_t acceptor)> listener) {
+    on_connection_ = std::move(listener);
+  }
+  // Sends the FIN of each client that hangs up now, and the reset of each cut. Returns the resets for the other ends.
   std::vector<Packet> SendHangUps(Instant now);
 
   // Packets sent so far, each once.
@@ -127,6 +132,8 @@ class PacketTransit {
   uint64_t sent_ = 0;
   DataDelay data_delay_;
   HangUps hang_ups_;
+  ConnectionCuts cuts_;
+  std::function<void(uint32_t, uint32_t)> on_connection_;
 };
 
 }  // namespace gyre

@@ -90,6 +90,8 @@ class Machine {
   virtual Duration Terminate() = 0;
   // Takes effect in the next Step, whose findings name the process. REQUIRES: started, alive.
   virtual void SignalProcess(ProcessFault fault) = 0;
+  // Whether SignalProcess would find a process. REQUIRES: started, alive.
+  virtual bool HasChildProcess() const { return true; }
   // Prepares the next incarnation. Returns false if that incarnation cannot differ in this way. REQUIRES: ended.
   virtual bool Replace(Successor successor) = 0;
   // Responds to the oldest unanswered fault request. An empty text means success.

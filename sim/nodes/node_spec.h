@@ -58,10 +58,14 @@ struct NodeSpec {
   std::optional<UserCommand> command = {};  // none: the program is a node of a cluster
   std::vector<std::string> files = {};      // absolute paths to copy into its working directory
   bool is_unprivileged = false;             // the node has the caller's user id, and not root's
+  // Archives of the working directory (sim/host/files/given_files.h). The first replaces `files`, and the second gets
+  // the directory when the program ends. Both may be nullptr.
+  std::shared_ptr<const std::string> first_files = {};
+  std::shared_ptr<std::string> last_files = {};
   // The version that an upgrade switches to; nullptr: none.
   std::shared_ptr<const NodeSpec> upgrade = {};
 
-  bool operator==(const NodeSpec& other) const = default;  // compares `upgrade` by address
+  bool operator==(const NodeSpec& other) const = default;  // compares pointers by address
 };
 
 // The user's directory, if the node runs in a copy of it. Otherwise empty.

@@ -1,5 +1,6 @@
 #include "sim/nodes/server_node.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -12,7 +13,7 @@ namespace {
 
 class ServerNode : public Node {
  public:
-  explicit ServerNode(std::unique_ptr<Node> program) : program_(std::move(program)) {}
+  ServerNode(std::unique_ptr<Node> program, bool waits) : program_(std::move(program)), waits_(waits) {}
 
   absl::Status Start(LocalInstant now, uint32_t incarnation, Files files) override {
     is_restarted_ = incarnation > 0;
@@ -20,13 +21,20 @@ class ServerNode : public Node {
   }
 
   StepResult Step(LocalInstant now, absl::Span<const std::string> inbox, LocalInstant until) override {
-    StepResult result = WithoutProtocol(program_->Step(now, {}, until));
+    StepResult result;
+    result.output_at = result.reached = now;
+    if (!waits_) result = WithoutProtocol(program_->Step(now, {}, until));
     for (const std::string& line : inbox) {
       absl::StatusOr<Json> request = ParseJson(line);
       CHECK_THAT(request.ok(), line);
       if (*request->Find("src") != Json("c0")) continue;
       const Json& type = *request->Find("body")->Find("type");
       if (type == Json("listen")) {
+        const Json* patience = request->Find("body")->Find("patience");
+        deadline_ = patience == nullptr ? LocalInstant::Max() : now + Duration(patience->AsInt());
+        if (std::exchange(waits_, false)) result.wake_at = now;
+        // After a restart, the harness sends all requests at once.
+        if (!listen_.is_null()) result.lines.push_back(Response(listen_, Json::ObjectOf({{"type", "listen_ok"}})));
         listen_ = *std::move(request);
       } else if (type == Json("init")) {
         result.lines.push_back(Response(*request, Json::ObjectOf({{"type", "init_ok"}})));
@@ -34,9 +42,10 @@ class ServerNode : public Node {
         result.lines.push_back(Response(*request, Json::ObjectOf({{"type", "error"}, {"code", kNotSupported}})));
       }
     }
-    if (!listen_.is_null() && (is_restarted_ || program_->progress().listens)) {
+    if (!listen_.is_null() && (is_restarted_ || program_->progress().listens || now >= deadline_)) {
       result.lines.push_back(Response(std::exchange(listen_, Json()), Json::ObjectOf({{"type", "listen_ok"}})));
     }
+    if (!listen_.is_null() && !result.death.has_value()) result.wake_at = std::min(result.wake_at, deadline_);
     return result;
   }
 
@@ -69,14 +78,16 @@ class ServerNode : public Node {
   }
 
   const std::unique_ptr<Node> program_;
+  bool waits_;
+  LocalInstant deadline_ = LocalInstant::Max();
   Json listen_;  // the request, until it is answered
   bool is_restarted_ = false;
 };
 
 }  // namespace
 
-std::unique_ptr<Node> MakeServerNode(std::unique_ptr<Node> program) {
-  return std::make_unique<ServerNode>(std::move(program));
+std::unique_ptr<Node> MakeServerNode(std::unique_ptr<Node> program, bool waits) {
+  return std::make_unique<ServerNode>(std::move(program), waits);
 }
 
 }  // namespace gyre

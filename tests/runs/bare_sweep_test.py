@@ -72,7 +72,7 @@ class BareSweep(runs.RunsTestCase):
         self.assertEqual((result["stage"], result["failures"][0]["group"], result["exercised"]), ("without-faults", "duplicated", None))
         config = json.loads(self.read("store/latest/run.json"))["config"]
         self.assertEqual((config["nemesis"], config["p-loss"], config["rate"]), ("", "0", "5"))
-        self.assertFalse(os.path.exists(self.path("seeds")))
+        self.gyre("replay", result["seed_file"], status=1)
 
     def test_standard_faults_fit_the_nodes(self):
         self.project(CORRECT)

@@ -15,9 +15,9 @@ CACHE = "-w lin-kv --node-count 1 --time-limit 5 --rate 10 --concurrency 4"
 ROWS = [
     ("cpp-txn-2pl", "frees-early", "-w txn-list-append --node-count 3 --time-limit 2 --rate 15", 3,
      Message("answered-txn-ok-before"), Message("reaches-lin-kv-once")),
-    ("cpp-disk-kv", "forgets-directory", "-w lin-kv --node-count 1 --time-limit 5 --nemesis kill,power --crash-at call", 20,
+    ("cpp-disk-kv", "forgets-directory", "-w lin-kv --node-count 1 --time-limit 5 --nemesis kill,power --crash-at call", 7,
      Message("power-failure-lost-renaming"), Message("if-power-failure-takes")),
-    ("cpp-block-ids", "saves-later", "-w unique-ids --node-count 5 --time-limit 10 --nemesis kill,power", 14,
+    ("cpp-block-ids", "saves-later", "-w unique-ids --node-count 5 --time-limit 10 --nemesis kill,power", 9,
      Message("killed-after-answered-generate"), Message("if-kill-comes-later")),
 ]
 

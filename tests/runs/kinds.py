@@ -254,6 +254,9 @@ KINDS = {
     "workload_with_serve": Kind(
         {"server.py": SERVER, **OWN_WORKLOAD},
         f"-w ./workload.py --serve ./server.py {KILLS} {LOAD}", TWICE, "server.py"),
+    "workload_with_services": Kind(
+        {"server.py": SERVER.replace("listener =", 'open("made-by-setup")\nlistener ='), "setup.sh": "#!/bin/sh\ntouch made-by-setup\n", **OWN_WORKLOAD},
+        f"-w ./workload.py --service 'worker=sleep 1000' --service n0=./server.py --setup n0=./setup.sh {KILLS} {LOAD}", TWICE, "server.py"),
     "workload_with_compose": Kind(stack(**OWN_WORKLOAD), f"{COMPOSE} -w ./workload.py {LOAD}", TWICE),
     "workload_with_nodes": Kind(
         {"ids.py": NODE, **OWN_WORKLOAD, "workload.py": WORKLOAD.replace("def invoke", "def unused")},

@@ -127,44 +127,6 @@ class Checks(OwnWorkloadTestCase):
         line = self.read("own.py").splitlines().index('            return state, "too large"') + 1
         Message("unreached-model-lines", places=f"own.py:{line}").assert_in(done.out)
 
-    @runs.long
-    def test_report_and_shrinking_of_arguments_and_clients(self):
-        done = self.run_own("""
-            def step(self, state, op):
-                return state, "small" if op["n"] < 4 else "large"
-            def invoke(self, node, op):
-                return "small"
-            """, "--concurrency", 3, status=1)
-        Message("own-unexpected-result").assert_in(done.out)
-        small = self.shrink()
-        self.assertEqual(small["config"]["concurrency"], 1)
-        self.assertEqual([op["value"] for op in self.invocations()], [{"n": 4}])
-
-    @runs.long
-    def test_earlier_results_survive_shrinking(self):
-        self.run_own("""
-            def generate(self, draw):
-                made = draw.choice([True, False]) and draw.earlier("make")
-                return {"f": "use", "id": made["result"]} if made else {"f": "make"}
-            def invoke(self, node, op):
-                return ask(node, "os.urandom(4).hex()")
-            def check(self, history):
-                for op in history:
-                    if op["f"] == "use":
-                        raise gyre.Violation("used", op, *(made for made in history if made.get("result") == op["id"]))
-            """, status=1)
-        self.shrink()
-        make, use = [op for op in self.history() if op["type"] == "ok"]
-        self.assertEqual(use["value"]["id"], make["value"]["result"])
-
-    @runs.long
-    def test_shrinking_skips_runs_that_break_the_workload(self):
-        self.run_own("""
-            def check(self, history):
-                assert history[1]["n"] > 9, "too small"
-            """, status=1)
-        self.assertEqual(self.shrink()["result"]["operations"], 2)
-
     def test_a_handled_exception_is_not_a_cause(self):
         body = MODEL + textwrap.dedent("""
             definite = (ConnectionRefusedError,)

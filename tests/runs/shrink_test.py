@@ -61,6 +61,50 @@ class Shrink(runs.RunsTestCase):
                 self.assertNotIn("\nINVALID", mended.out)
                 self.gyre("save", "store/latest", f"seeds-{program}-{bug}.json", status=0)
 
+    def failing_runs(self, count, *options):
+        self.gyre("sweep", "--seeds", "1-200", "--stop-after", count, "--jobs", 1, "--doublecheck-ratio", 0, "--out", "runs.jsonl",
+                  *options, status=1, timeout=600)
+        stores = [run["store"] for run in map(json.loads, self.read("runs.jsonl").splitlines()) if run["valid"] is False]
+        self.assertGreaterEqual(len(stores), count)
+        return stores[:count]
+
+    def shrink_and_compare(self, store, budget=900):
+        """Returns the result's size, and the number of runs."""
+        result = self.gyre("shrink", store, "--jobs", 1, "--time-budget", budget, "--json", status=1, timeout=1000).json()
+        records = [json.loads(self.read(f"{each}/run.json")) for each in (store, result["store"])]
+        before, after = ((each["result"]["operations"], sum("kind" in fault for fault in each["config"]["faults"]),
+                          len(each["config"]["nodes"])) for each in records)
+        self.assertEqual(after, tuple(map(min, before, after)))
+        self.assertEqual(*((each["result"]["anomaly"], each["result"]["site"]) for each in records))
+        self.gyre("replay", result["store"], "--strict", status=1)
+        return after, sum(each["runs"] for each in result["passes"])
+
+    @runs.long
+    def test_the_result_is_never_larger_and_has_the_same_failure(self):
+        """Sweeps draw the load and the network. Short budgets check the runs in the middle of a search."""
+        for workload, program, bug, *_ in ROWS[1:3] + ROWS[4:5]:
+            for store in self.failing_runs(8 if runs.ALL else 2, "-w", workload, "--node-count", 3, "--time-limit", 4, "--p-duplicate", 0.05,
+                                           "--nemesis", "partition,pause,lag", "--bin", runs.built(program), "--", "--bug", bug):
+                with self.subTest(store):
+                    self.shrink_and_compare(store, 0.4)
+                    self.shrink_and_compare(store)
+
+    @runs.long
+    def test_any_failing_seed_of_a_busy_raft_becomes_readable(self):
+        for store in self.failing_runs(3, "-w", "lin-kv", "--node-count", 3, "--time-limit", 30, "--nemesis", "kill,partition", "--rate", 100,
+                                       "--bin", runs.built("cpp-durable-raft"), "--", "--bug", "compares-terms-only"):
+            with self.subTest(store):
+                (operations, faults, _), count = self.shrink_and_compare(store)
+                self.assertTrue(operations <= 10 and faults <= 3 and count <= 300, (operations, faults, count))
+
+    def test_operations_are_sequential_and_begin_at_round_times(self):
+        self.gyre("test", "-w", "unique-ids", "--bin", f"{runs.NODES}/python/unique-ids-wrong.py", "--seed", 1, "--node-count", 2, "--rate", 1000,
+                  "--client-latency", 5, "--time-limit", 0.1, status=1)
+        self.gyre("shrink", status=1)
+        history = self.history()
+        self.assertEqual([op["type"] for op in history], ["invoke", "ok"] * 2)
+        self.assertEqual([op["time"] % 100_000_000 for op in history[::2]], [0, 0])
+
     @runs.wide
     def test_the_result_does_not_depend_on_the_number_of_jobs(self):
         store = self.convict(*ROWS[1][:4])

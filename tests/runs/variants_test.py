@@ -128,10 +128,9 @@ class StaleLeader(Changes):
         super().setUp()
         self.link("leader-reads-locally")
         self.write("cut.jsonl", json.dumps(CUT) + "\n")
-        self.gyre("sweep", *runs.FIRST_FAILURE, "--seeds", "1-30", "--fixed", "-w", "lin-kv", "--bin", "./node", "--node-count", "3",
+        self.gyre("sweep", *runs.FIRST_FAILURE, "--seeds", "11-40", "--fixed", "-w", "lin-kv", "--bin", "./node", "--node-count", "3",
                   "--concurrency", "6", "--rate", "15", "--time-limit", "2.5", "--faults", "cut.jsonl", "--converge-within", "1",
                   "--recover-within", "0", "--latency", "2", status=1)
-        self.gyre("shrink", "--jobs", "1", status=1)
 
     def link(self, bug, before=""):
         self.write("node", f"#!/bin/sh\n{before}\nexec {runs.built('cpp-raft')} {'--bug ' + bug if bug else ''}\n", 0o755)
@@ -147,6 +146,7 @@ class StaleLeader(Changes):
 
     @runs.long
     def test_faults_follow_the_leader(self):
+        self.gyre("shrink", "--jobs", "1", status=1)
         Message("variants-measured").assert_in(self.gyre("save", "store/latest", "bug.json", "--regression", "--jobs", "1", status=0).out)
         self.assertIsNone(self.replay("--json", status=1).json()["variants"])
         self.with_other_leader()

@@ -44,6 +44,7 @@ MAY_INCLUDE = {
     "sim/host": ["sim/base", "sim/history"] + NODE + HOST,
     **{room: ["sim/base", "sim/history"] + NODE + HOST[:number] for number, room in enumerate(HOST)},
     "sim/init": [],
+    "sim/loop": LAYERS[:-1] + ["sim/init/restart_policy.h"],
     "sim/voidstar": [],
     "sim/services": ["sim/base", "sim/history", "sim/nodes"],
     "tools": [],

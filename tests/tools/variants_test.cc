@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "tools/search/node_map.h"
 #include "tools/variants/calibration.h"
 #include "tools/variants/misses.h"
-#include "tools/variants/node_map.h"
 #include "tools/variants/timing.h"
 #include "workloads/scripts.h"
 

@@ -15,6 +15,7 @@ public final class Probe extends Gyre.Workload<Map<String, Long>> {
     Probe() {
         initial = Map.of("n", 0L);
         timed = true;
+        keepClients = true;
         finalOps = List.of(Op.of("total"));
         nodes = List.of("up");
         checker = "set";

@@ -124,8 +124,15 @@ class Conformance:
     def test_description(self):
         description = self.start_model()[1]({"type": "describe"})["workload"]
         self.assertEqual(set(description.pop("methods")) - {"model_lines"}, {"generate", "invoke", "step", "check", "check_final"})
-        self.assertEqual(description, {"version": 1, "initial": {"n": 0}, "timed": True, "final": [{"f": "total"}],
+        self.assertEqual(description, {"version": 1, "initial": {"n": 0}, "timed": True, "keep_clients": True, "final": [{"f": "total"}],
                                        "nodes": ["up"], "checker": "set", "checker_options": {"strict": True}})
+
+    def test_a_kept_client_lives_through_an_unknown_outcome(self):
+        program, send = self.start_driver()
+        for f in "count", "lost", "count":  # without waiting, as after a timeout
+            send("c1", type="invoke", node="up", op={"f": f}, keep=True)
+        responses = [json.loads(program.stdout.readline())["body"] for _ in range(3)]
+        self.assertEqual([each.get("result", each["outcome"]) for each in responses], [1, "unknown", 2])
 
     def test_model(self):
         program, ask = self.start_model()

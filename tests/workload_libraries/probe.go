@@ -90,7 +90,8 @@ func main() {
 	}
 	if len(os.Args) == 1 {
 		Workload[state]{Generate: generate, Connect: connect, Setup: setup, Definite: []error{syscall.ECONNREFUSED},
-			Nodes: []string{"up"}, Step: step, Timed: true, Check: check, Final: []Op{{"f": "total"}}, CheckFinal: checkFinal,
+			Nodes: []string{"up"}, Step: step, Timed: true,
+			KeepClients: true, Check: check, Final: []Op{{"f": "total"}}, CheckFinal: checkFinal,
 			Checker: "set", CheckerOptions: map[string]any{"strict": true}}.Main()
 	} else if os.Args[1] == "sweep" {
 		RunSweep(exec{log.Default()}, os.Args[2:]...)

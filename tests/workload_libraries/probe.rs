@@ -52,6 +52,7 @@ fn main() {
         .nodes(&["up"])
         .step(object! {"n": 0}, step)
         .timed()
+        .keep_clients()
         .check(|history| if history[0]["f"] == "bad" { Err(Violation::new("bad", &[&history[0]])) } else { Ok(()) })
         .final_ops(vec![object! {"f": "total"}])
         .check_final(|history, op| if op["result"] == history.len() { Ok(()) } else { Err(Violation::new("wrong total", &[])) })

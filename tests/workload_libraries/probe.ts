@@ -9,6 +9,7 @@ type State = { n: number };
 class Probe extends gyre.Workload<Op, State> {
   initial = { n: 0 };
   timed = true;
+  keepClients = true;
   final = [{ f: 'total' }];
   nodes = ['up'];
   checker = 'set';

@@ -12,6 +12,7 @@ import gyre
 class Probe(gyre.Workload):
     initial = {"n": 0}
     timed = True
+    keep_clients = True
     final = [{"f": "total"}]
     nodes = ["up"]
     checker = "set"

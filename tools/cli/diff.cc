@@ -104,7 +104,7 @@ std::string SentAt(const Side& side, const Decision& decision) {
 }
 
 // The first decision that both took and took differently, or that only one of them took.
-std::string Decisions(const Side& a, const Side& b) {
+std::string DecisionLines(const Side& a, const Side& b) {
   const auto [left, right] = std::mismatch(
       a.decisions.begin(), a.decisions.end(), b.decisions.begin(), b.decisions.end(),
       [](const Decision& x, const Decision& y) { return x.kind == y.kind && x.key == y.key && x.value == y.value; });
@@ -182,7 +182,7 @@ ExitStatus Diff(CommandLine<NoOptions>& line, const Console& console) {
     return ExitStatus::kValid;
   }
   console.Print(
-      Concat(Configurations(*a, *b), Decisions(*a, *b), Journals(*a, *b), Histories(*a, *b), Verdicts(*a, *b)));
+      Concat(Configurations(*a, *b), DecisionLines(*a, *b), Journals(*a, *b), Histories(*a, *b), Verdicts(*a, *b)));
   return ExitStatus::kInvalid;
 }
 

@@ -165,7 +165,7 @@ std::string DirectoryAboveWithTests() {
 
 bool AsksForNamedTest(const OtherWords& words) {
   const bool names_program = std::any_of(words.given.begin(), words.given.end(), [](const std::string& option) {
-    return option == "bin" || option == "compose" || option == "node" || option == "serve";
+    return option == "bin" || option == "compose" || option == "node" || option == "serve" || option == "service";
   });
   if (words.positional.empty()) return !names_program && Exists(kTestFile);
   return !names_program || Exists(kTestFile);

@@ -17,10 +17,10 @@
 #include "tools/resolve/user_command.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/search/changes.h"
+#include "tools/search/node_map.h"
 #include "tools/search/sweep/sweep_options.h"
 #include "tools/search/sweep/varied_runs.h"
 #include "tools/store/seed_file.h"
-#include "tools/variants/node_map.h"
 
 namespace gyre {
 namespace {

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <ctime>
+#include <filesystem>
 #include <map>
 #include <set>
 #include <vector>
@@ -16,6 +17,7 @@
 #include "tools/explain/told_run.h"
 #include "tools/run/cores.h"
 #include "tools/run/run_files.h"
+#include "tools/run/workload_program.h"
 #include "tools/store/call_file.h"
 #include "tools/store/requests_file.h"
 #include "tools/variants/moved_pauses.h"
@@ -106,6 +108,19 @@ absl::StatusOr<Comparison> DoubleCheck(const RunConfig& config, const StoredRunO
   return comparison;
 }
 
+// A run without a result is not stored, but the logs of its nodes tell why its setup timed out.
+absl::Status WithKeptLogs(const absl::Status& error, const RunConfig& config, const std::filesystem::path& directory) {
+  if (directory.empty() || !IsSetupTimeout(error) || !MaskNodeLogs(directory, MaskerOf(config.secrets)).ok())
+    return error;
+  const std::filesystem::path kept = directory.parent_path() / Concat("setup-logs-", ToString(SeedOf(config)));
+  std::error_code failure;
+  std::filesystem::remove_all(kept, failure);
+  std::filesystem::rename(directory / "node-logs", kept, failure);
+  return failure ? error
+                 : absl::Status(error.code(),
+                                Concat(error.message(), "\nAll logs: ", EscapeForTerminal(ShellWord(kept.string()))));
+}
+
 }  // namespace
 
 absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOptions& options) {
@@ -123,7 +138,7 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
   timespec start = {};
   clock_gettime(CLOCK_REALTIME, &start);
   absl::StatusOr<RunResult> result = RunAndDescribe(config, surroundings);
-  if (!result.ok()) return result.status();
+  if (!result.ok()) return WithKeptLogs(result.status(), config, surroundings.directory);
 
   StoredRun run;
   run.result = *std::move(result);

@@ -8,7 +8,6 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
-#include "tools/base/program_name.h"
 #include "tools/cli/command.h"
 #include "tools/cli/coverage_file.h"
 #include "tools/cli/named_tests.h"
@@ -165,9 +164,9 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& 
     console.Print("\nThe system did not start, so neither did the sweep.\n");
   } else if (end.status == ExitStatus::kInvalid) {
     console.Print(
-        Concat("\nThis run had no faults, so the sweep did not start. Check that the test describes your "
-               "system correctly. If it does, this is a bug: `",
-               ProgramName(), " shrink` finds a smaller run.\n"));
+        "\nThis run had no faults, so the sweep did not start. Check that the test describes your system correctly. "
+        "If it does, this is a bug.\n");
+    end.first_invalid = BehindLink(LatestIn(line.options.place.store));
   } else if (end.status == ExitStatus::kUnknown) {
     console.Print("\nThis run had no faults and proved nothing, so the sweep did not start.\n");
   }

@@ -17,6 +17,7 @@
 #include "tools/base/time_words.h"
 #include "tools/explain/command_hints.h"
 #include "tools/explain/story/story.h"
+#include "tools/explain/sweep_exercise.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/run_options.h"
@@ -204,6 +205,13 @@ std::string Operations(const RunResult& result, const RunSummary& summary) {
   return absl::StrFormat("%d (%d ok, %d fail, %d unknown)", summary.operations, counts[1], counts[2], counts[3]);
 }
 
+// Only a pass needs this warning.
+std::string Clients(const RunConfig& config, const RunSummary& summary) {
+  uint64_t count = 0;
+  for (const OutcomesSeen& seen : summary.coverage.outcomes) count += seen.unknown;
+  return summary.valid == Validity::kValid && ReplacesClients(config) ? ReplacedClientsText(count) : "";
+}
+
 // The numbers of the workload's own checker: "attempt-count 998, lost-count 0, ...".
 std::string Checker(const RunResult& result) {
   const Json* workload = result.results.Find("workload");
@@ -271,7 +279,7 @@ std::string FaultCounts(const RunConfig& config, const SimulationResult& simulat
     const auto is_cleanup = [&](const Op& op) { return EndsByRemoval(op, nemesis); };
     const auto count = std::ranges::count_if(ops, begins) / 2 - std::ranges::count_if(ops, is_cleanup);
     const std::vector<std::string>& effective = simulation.coverage.faults;
-    const auto is_this = [&](const std::string& name) { return name.starts_with(Concat(nemesis.name, " ")); };
+    const auto is_this = [&](const std::string& name) { return name.substr(0, name.find(' ')) == nemesis.name; };
     const bool is_idle = knows_effect && !effective.empty() && std::ranges::none_of(effective, is_this);
     if (count > 0) counts.push_back(Concat(nemesis.name, " x", count, is_idle ? " (no effect)" : ""));
   }
@@ -373,7 +381,8 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
   }
   out += Concat(WhyUnknown(result), WhatWentWrong(config, result, colour), Exceptions(result), "\n");
   for (const auto& [label, text] :
-       {std::pair("operations", Operations(result, summary)), std::pair("checker", Checker(result)),
+       {std::pair("operations", Operations(result, summary)), std::pair("clients", Clients(config, summary)),
+        std::pair("checker", Checker(result)),
         std::pair("stable", StableLatencies(result)), std::pair("assertions", AssertionsText(result)),
         std::pair("messages", Messages(result, summary)), std::pair("packets", Packets(result, summary)),
         std::pair("faults", FaultCounts(config, result.simulation)), std::pair("time", Time(summary))}) {

@@ -43,12 +43,14 @@ std::string ChangesOfSize(const RunSize& before, const RunSize& after) {
                                                                      {"disk losses", &RunSize::disk_losses},
                                                                      {"delays", &RunSize::delays},
                                                                      {"clients", &RunSize::clients},
-                                                                     {"nonzero draws", &RunSize::draws}};
+                                                                     {"hang-ups", &RunSize::hang_ups}};
   const auto row = [](const char* name, const std::string& from, const std::string& to) {
     return absl::StrFormat("  %-16s %6s -> %s\n", name, from, to);
   };
   const auto seconds = [](Duration time) { return FormatDuration(Milliseconds(time.ns() / 1'000'000), Seconds(1)); };
-  std::string rows = before.time == after.time ? "" : row("time", seconds(before.time), seconds(after.time) + " s");
+  std::string rows = seconds(before.time) == seconds(after.time) || before.time < after.time
+                         ? ""
+                         : row("time", seconds(before.time), seconds(after.time) + " s");
   // Decisions also vanish with the operations and the time that they belong to.
   const bool is_structural = before.time != after.time || before.operations != after.operations ||
                              before.fault_acts != after.fault_acts || before.nodes != after.nodes;

@@ -59,6 +59,18 @@ std::string RoughTime(Duration time) {
 
 bool IsLongWait(Duration wait) { return wait > kLongWait; }
 
+bool ReplacesClients(const RunConfig& config) {
+  const bool has_servers = HasNode(config, &NodeTraits::listens) || HasContainers(config.nodes);
+  return has_servers && HasNode(config, &NodeTraits::defines_operations) && !config.keeps_clients;
+}
+
+std::string ReplacedClientsText(uint64_t count) {
+  if (count == 0) return "";
+  return Concat(
+      count, count == 1 ? " client was" : " clients were",
+      " replaced after an unknown outcome. To test how a client reconnects, set keep_clients in the workload.");
+}
+
 void SweepExercise::Expect(const RunConfig& config) {
   const std::vector<std::string>& faults = config.nemesis.faults;
   const auto is_real = [](const NodeConfig& node) { return node.container.has_value() || node.traits.listens; };
@@ -67,6 +79,7 @@ void SweepExercise::Expect(const RunConfig& config) {
               .has_several_servers = ServerNames(config.nodes).size() > 1,
               .has_interval = config.nemesis.interval.has_value() && config.parity.empty(),
               .allows_long_outages = config.longest_outage > kLongestOrdinaryHold,
+              .replaces_clients = ReplacesClients(config),
               .missing_faults = {}};
   if (!options_->has_several_servers || !config.parity.empty()) return;
   for (const char* name : {nemesis_name::kLag, nemesis_name::kPause}) {
@@ -93,6 +106,7 @@ void SweepExercise::Add(uint64_t seed, const Coverage& coverage) {
            sum.unserved + seen.unserved};
   }
   for (const auto& [place, ran] : coverage.model_lines) model_lines_[place] |= ran;
+  for (const auto& [name, is_tried] : coverage.outages) outages_[name] |= is_tried;
   if (IsLongWait(coverage.longest_wait)) ++waiting_seeds_;
 }
 
@@ -125,12 +139,38 @@ std::string SweepExercise::Text() const {
   for (const OutcomesSeen* seen : sorted) {
     operations.push_back({NameCell(seen->name), Concat(seen->ok), Concat(seen->failed), Concat(seen->unknown)});
   }
-  std::string text = Aligned(std::move(services), kMaxServiceRows) + Aligned(std::move(operations), kMaxOperationRows);
+  std::string text =
+      Aligned(std::move(services), kMaxServiceRows) + PlanText() + Aligned(std::move(operations), kMaxOperationRows);
+  if (ReplacedClients() > 0) text += Concat(ReplacedClientsText(ReplacedClients()), "\n");
   if (const std::vector<std::string> lines = UnreachedModelLines(); !lines.empty()) {
     text += Concat("\nlines of the model that no seed reached: ",
                    Shortened(EscapeForTerminal(absl::StrJoin(lines, ", ")), kModelLineColumns), "\n");
   }
   return text;
+}
+
+uint64_t SweepExercise::ReplacedClients() const {
+  uint64_t count = 0;
+  for (const auto& [name, seen] : outcomes_) count += seen.unknown;
+  return options_.has_value() && options_->replaces_clients ? count : 0;
+}
+
+std::vector<std::string> SweepExercise::UntriedOutages() const {
+  std::vector<std::string> names;
+  for (const auto& [name, is_tried] : outages_) {
+    if (!is_tried) names.push_back(name);
+  }
+  return names;
+}
+
+std::string SweepExercise::PlanText() const {
+  constexpr size_t kMaxNames = 6;
+  std::vector<std::string> names = UntriedOutages();
+  const size_t count = names.size();
+  if (count == 0) return outages_.empty() ? "" : Concat("All ", outages_.size(), " planned outages were tried.\n");
+  names.resize(std::min(count, kMaxNames));
+  return Concat("Planned outages not tried yet (", count, " of ", outages_.size(),
+                "): ", EscapeForTerminal(absl::StrJoin(names, ", ")), count > kMaxNames ? ", ...\n" : "\n");
 }
 
 std::vector<std::string> SweepExercise::UnreachedModelLines() const {
@@ -226,10 +266,13 @@ Json SweepExercise::ToJson() const {
   }
   const std::string warning = Warning();
   const std::vector<std::string> lines = UnreachedModelLines();
+  const std::vector<std::string> untried = UntriedOutages();
   return Json::ObjectOf({{"seeds", seeds_},
                          {"services", std::move(services)},
                          {"operations", std::move(operations)},
                          {"unreached_model_lines", Json::Array(lines.begin(), lines.end())},
+                         {"untried_outages", Json::Array(untried.begin(), untried.end())},
+                         {"replaced_clients", ReplacedClients()},
                          {"warning", warning.empty() ? Json() : Json(warning)}});
 }
 

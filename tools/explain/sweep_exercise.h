@@ -16,6 +16,11 @@ namespace gyre {
 // "35 s", "4.5 min", "2 h", "3 days": rounded, for prose.
 std::string RoughTime(Duration time);
 
+// Whether a workload program gets a new client after each unknown outcome, which hides a client that stays stuck.
+bool ReplacesClients(const RunConfig& config);
+// Empty for none.
+std::string ReplacedClientsText(uint64_t count);
+
 class SweepExercise {
  public:
   // Without the options of the sweep, there is no warning.
@@ -42,6 +47,7 @@ class SweepExercise {
     bool has_several_servers = false;
     bool has_interval = false;
     bool allows_long_outages = false;
+    bool replaces_clients = false;
     std::vector<std::string> missing_faults;
   };
 
@@ -49,11 +55,15 @@ class SweepExercise {
   std::string WarningOfFailures() const;
   std::string WarningOfOutages() const;
   std::vector<std::string> UnreachedModelLines() const;
+  std::vector<std::string> UntriedOutages() const;
+  std::string PlanText() const;
+  uint64_t ReplacedClients() const;
 
   uint64_t seeds_ = 0;
   std::map<std::string, Service> services_;
   std::map<std::string, OutcomesSeen> outcomes_;
   std::map<std::string, bool> model_lines_;
+  std::map<std::string, bool> outages_;
   uint64_t waiting_seeds_ = 0;  // in which the scheduler waited long
   std::optional<Options> options_;
 };

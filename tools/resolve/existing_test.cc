@@ -74,7 +74,7 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
   const std::string& typed = options->client[0];
   run.provenance.clients = options->client;
   DisableTestCommands(&run);
-  if (NodeConfig* service = FindNode(run.nodes, typed)) {
+  if (NodeConfig* service = HasServices(run.nodes) ? nullptr : FindNode(run.nodes, typed)) {
     service->traits = node_kind::kTestService;
     service->test.words = {typed};
     return absl::OkStatus();
@@ -85,7 +85,7 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
     return absl::InvalidArgumentError("--client: the test can run in only one service.");
   }
   const OwnTest test{command->variables, command->words};
-  if (NodeConfig* service = FindNode(run.nodes, command->nodes[0])) {
+  if (NodeConfig* service = HasServices(run.nodes) ? nullptr : FindNode(run.nodes, command->nodes[0])) {
     if (!options->env.empty()) words->notes.emplace_back("--env has no effect: the test runs in a container.");
     service->traits = node_kind::kTest;
     service->test = test;

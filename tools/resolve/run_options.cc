@@ -39,6 +39,7 @@
 #include "tools/run/fault_file.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
+#include "tools/run/service_setup.h"
 #include "tools/run/standard_faults.h"
 #include "workloads/registry.h"
 
@@ -181,6 +182,7 @@ absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
         return absl::InvalidArgumentError(Concat("--node: ", EscapeForTerminal(name), " is given two programs."));
       }
       node->program = {command->words[0], {command->words.begin() + 1, command->words.end()}, *environment};
+      if (node->traits.listens) MakeFileArgumentsAbsolute(&*node->program);
     }
   }
   // Where each node has its own, no --bin is needed.
@@ -204,7 +206,10 @@ absl::Status FindProgram(std::string_view option, Program* program, std::vector<
 absl::Status FindPrograms(RunConfig* run, std::vector<std::string>* notes) {
   for (NodeConfig& node : run->nodes) {
     if (!node.program.has_value() || !node.traits.is_server) continue;
-    if (absl::Status status = FindProgram("--node " + node.name, &*node.program, notes); !status.ok()) return status;
+    absl::Status status = FindProgram((node.service ? "--service " : "--node ") + node.name, &*node.program, notes);
+    if (node.service && node.service->setup)
+      status.Update(FindProgram("--setup " + node.name, &*node.service->setup, notes));
+    if (!status.ok()) return status;
   }
   const char* const option = HasNode(*run, &NodeTraits::listens) ? "--serve" : "--bin";
   if (absl::Status status = FindProgram(option, &run->program, notes); !status.ok()) return status;
@@ -237,8 +242,9 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
     words->notes.push_back(Concat("--nemesis ", name, " has no effect: each service contains tests or is excluded by a "
                                   "label; choose a service with --fault-targets."));
   }
-  if (asked_for(nemesis_name::kHangUp) && !HasTcpClients(run)) {
-    words->notes.push_back("--nemesis hang-up has no effect: it needs a workload program, with --serve or --compose.");
+  if (asked_for(nemesis_name::kHangUp) && !CanHangUp(run)) {
+    words->notes.push_back(
+        "--nemesis hang-up has no effect: it needs real servers, with a workload program or --client.");
   }
   const std::vector<std::string> parted = StruckBy(nemesis_name::kPartition, run);
   const size_t count = parted.size();
@@ -289,7 +295,8 @@ bool NeedsEpisodes(const RunConfig& run) {
   if (nemesis.interval.has_value() || run.parity == "maelstrom") return false;
   return std::count(nemesis.targets.begin(), nemesis.targets.end(), kMinority) > 0 ||
          AnyFaultHas(&Nemesis::changes_version, nemesis) ||
-         nemesis.faults.size() > (run.provenance.compose.empty() ? kMostKindsInTimetable : 0);
+         nemesis.faults.size() >
+             (run.provenance.compose.empty() && !HasServices(run.nodes) ? kMostKindsInTimetable : 0);
 }
 
 // Sets what has another default in a run with the parity and the faults of `asked`, but for the options that were
@@ -318,6 +325,9 @@ void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& give
     const Duration latency = std::min((is_given("latency") ? asked : *run).network.latency, Seconds(1));
     run->init_timeout = std::max(run->init_timeout, latency * kSetupMessages);
   }
+  // Services start one after the other.
+  if (HasServices(asked.nodes) && !is_given("init-timeout"))
+    run->init_timeout = std::max(run->init_timeout, Seconds(60));
 }
 
 }  // namespace
@@ -391,12 +401,15 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   const std::vector<std::string> named_faults = run.nemesis.faults;
   run.nemesis.faults = WithStandardFaults(std::move(run.nemesis.faults));
   if (IsWorkloadCommand(run.workload)) run.provenance.workload = run.workload;
-  const bool serves = !options->serve.empty();
-  if (serves) {
+  const bool has_services = !options->service.empty() || !options->setup.empty() || !options->supervise.empty();
+  const bool serves = has_services || !options->serve.empty();
+  if (serves && !has_services) {
     if (absl::Status status = ReadServeCommand(*words, options); !status.ok()) return status;
   }
   const bool has_containers = !options->compose.empty();
-  absl::Status nodes = has_containers ? ResolveCompose(words, options) : ResolveNodes(words, options);
+  absl::Status nodes = (has_services     ? ResolveServices
+                        : has_containers ? ResolveCompose
+                                         : ResolveNodes)(words, options);
   for (NodeConfig& node : run.nodes) node.traits.listens = serves;
   const bool has_test = (has_containers || serves) && run.workload == kCommandsWorkload && !options->client.empty();
   if (nodes.ok() && has_test) nodes = ResolveExistingTest(store, words, options);
@@ -427,6 +440,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (!programs.ok()) return programs;
   AddCallersSecrets(&run);
   if (serves && std::ranges::count(words->given, "serve-as") == 0) ChooseServingUser(&run);
+  if (const auto setups = RunSetups(run); !setups.ok()) return setups.status();
   if (has_containers) {
     NoteIdleFaults(run, words);
     return absl::OkStatus();

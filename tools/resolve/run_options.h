@@ -91,6 +91,19 @@ struct RunOptions {
   std::string serve = Option(&serve, "", {.name = "serve",
                                           .takes = "COMMAND",
                                           .help = "Run an ordinary server as each node"});
+  std::vector<std::string> service = Option(&service, {}, {.name = "service",
+                                                           .takes = "NAMES=COMMAND",
+                                                           .help = "Add a server or a worker (repeatable)",
+                                                           .form = ListForm::kRepeated});
+  std::vector<std::string> setup = Option(&setup, {}, {.name = "setup",
+                                                       .takes = "NAMES=COMMAND",
+                                                       .help = "Create a service's first files (repeatable)",
+                                                       .page = HelpPage::kLimits,
+                                                       .form = ListForm::kRepeated});
+  std::vector<std::string> supervise = Option(&supervise, {}, {.name = "supervise",
+                                                               .takes = "NAMES",
+                                                               .help = "Services to restart when they exit",
+                                                               .page = HelpPage::kLimits});
   std::string upgrade_from = Option(&upgrade_from, "", {.name = "upgrade-from",
                                                         .takes = "OLD",
                                                         .help = "Version to start with, for --nemesis upgrade",

@@ -35,7 +35,7 @@ std::map<std::string, Program> OwnPrograms(const RunConfig& config, NodeTrait tr
 std::string NodeWords(const RunConfig& config) {
   std::string words;
   std::map<std::string, Program> left = OwnPrograms(config, &NodeTraits::is_server);
-  while (!left.empty()) {
+  while (!left.empty() && !HasServices(config.nodes)) {
     const Program program = left.begin()->second;
     std::vector<std::string> nodes;
     for (const auto& [node, own] : left) {
@@ -152,12 +152,12 @@ std::string ShellCommand(const RunConfig& config, std::string_view seeds) {
   const bool has_bin = config.provenance.compose.empty() && !serves;
   if (has_bin || config.workload != kCommandsWorkload) command += Concat(" -w ", ShellWord(WorkloadArgumentOf(config)));
   if (has_bin) command += Concat(" --bin ", ShellWord(config.program.bin));
-  if (serves) command += Concat(" --serve ", ShellWord(ServeCommandOf(config)));
+  if (serves) command += ServeWords(config);
   std::erase_if(given.value.nodes, [](const NodeConfig& node) { return node.traits.runs_test; });
   for (size_t i = 0; i < given.entries().size(); ++i) {
     const std::string_view name = given.entries()[i].spec.name;
     if (name == "workload" || name == "bin" || name == "env" || name == "seed") continue;
-    if (name == "nodes" && !config.provenance.compose.empty()) continue;
+    if (name == "nodes" && (!config.provenance.compose.empty() || HasServices(config.nodes))) continue;
     const Json value = given.entries()[i].show();
     if (value == otherwise.entries()[i].show()) continue;
     if (name == "nodes" && AreCounted(TextsOf(value))) {
@@ -195,7 +195,8 @@ std::string RelativeShellCommand(RunConfig config, std::string_view seeds) {
   for (std::string* path : PathsOfFields(config)) shorten(*path);
   shorten(config.provenance.faults_file);
   const bool serves = HasNode(config, &NodeTraits::listens);
-  if (serves) std::for_each(config.program.args.begin(), config.program.args.end(), shorten);
+  for (Program* program : serves ? ProgramsOf(config) : std::vector<Program*>())
+    std::ranges::for_each(program->args, shorten);
   if (!config.provenance.compose.empty() || serves || config.program.args.empty()) return ShellCommand(config, seeds);
   // Nodes start in another directory, so the shell must make the paths in their arguments absolute again.
   std::string arguments;

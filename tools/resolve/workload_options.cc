@@ -66,13 +66,18 @@ absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words,
   if (!program.ok()) return program.status();
   const WorkloadDescription& description = (*program)->description();
   run.asked = description.nodes;
+  run.keeps_clients = description.keeps_clients;
+  for (const NodeConfig& each : run.nodes) {
+    const bool is_last = each.service.has_value() && each.service->rank + 1 == options->service.size();
+    if (is_last && description.nodes.empty()) run.asked.push_back(each.name);
+  }
   for (const std::string& name : run.asked) {
     absl::Status status = CheckIsNode("The workload's nodes", name, ServerNames(run.nodes));
     if (!status.ok()) return status;
   }
   if (!description.has_model && !description.checks && !description.checks_final && description.checker.empty()) {
     words->notes.emplace_back(
-        "The workload has no model, check or checker. Only a crash or an assertion can fail a run.");
+        "The workload has no model, check or checker. A run fails only by a crash, an assertion or a failed recovery.");
   } else if (!description.final_ops.empty() && !description.checks_final && !description.checks &&
              !description.has_model) {
     words->notes.emplace_back("The workload has final operations, but no final check. Check that method's name.");

@@ -15,6 +15,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "tools/run/docker_run.h"
+#include "tools/run/first_problem.h"
 #include "tools/run/run.h"
 #include "tools/run/workload_program.h"
 #include "workloads/program_check.h"
@@ -137,13 +138,7 @@ Validity ValidityOf(const SimulationResult& simulation) {
   return valid;
 }
 
-// Whether no later operation can explain the anomaly. Others, such as a lost element, may depend on the final reads.
-bool IsCertain(const Anomaly& anomaly) {
-  constexpr std::string_view kCertain[] = {"command-failed",       "duplicated",      "incompatible-order",
-                                           "inconsistent-offsets", "nonlinearizable", "two-holders"};
-  const bool is_of_adya = anomaly.kind.starts_with('G');  // G0, G1c, G-single and so on
-  return is_of_adya || std::ranges::count(kCertain, anomaly.kind) > 0;
-}
+bool IsCertain(const Anomaly& anomaly) { return IsCertainAnomaly(anomaly.kind); }
 
 void KeepCertainAnomalies(Verdict* verdict) {
   std::erase_if(verdict->anomalies, std::not_fn(IsCertain));
@@ -179,7 +174,7 @@ CheckOptions CheckOptionsOf(const RunConfig& config) {
   if (HasNode(config, &NodeTraits::forwards)) {
     for (std::string& node : options.nodes) node = std::string(absl::StripSuffix(node, kAdapterEnding));
   }
-  options.keeps_clients = KeepsClients(config.workload);
+  options.keeps_clients = config.keeps_clients || KeepsClients(config.workload);
   options.concurrency = config.concurrency;
   options.availability_asked = !config.availability.empty();
   options.consistency_models = config.consistency_models;

@@ -150,6 +150,12 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config) {
   return specs;
 }
 
+std::optional<int64_t> DefaultOf(const RunConfig& config, std::string_view kind) {
+  const auto found = std::find_if(config.overrides.rbegin(), config.overrides.rend(),
+                                  [&](const Decision& each) { return each.kind == kind && each.key == "*"; });
+  return found == config.overrides.rend() ? std::nullopt : std::optional(found->value);
+}
+
 std::string TestDirectoryOf(const RunConfig& config) {
   const NodeConfig* test = FindNode(config.nodes, &NodeTraits::runs_test);
   return test != nullptr && test->workspace.has_value() ? test->workspace->directory : "";

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -251,6 +252,15 @@ struct FoundBy {
   Duration time_limit = {};
 };
 
+struct DelayTape;
+
+// Settings that only the candidates of the shrinker have.
+struct CandidateSettings {
+  std::shared_ptr<const DelayTape> tape;  // decides all messages from the main phase on; nullptr: the seed does
+  uint64_t max_events = UINT64_MAX;
+  bool skips_recovery_check = false;
+};
+
 struct RecordedImage {
   std::string digest;
   std::string description;  // as in Image
@@ -276,6 +286,7 @@ struct RunConfig {
                                  .is_safe = true});
   ProgramOptions program;          // of each node that has none of its own
   std::vector<std::string> asked;  // the nodes that a workload program names for its clients; empty: all
+  bool keeps_clients = false;      // the workload program's clients live through unknown outcomes
   std::vector<std::string> files;  // absolute paths; each node that is not a container gets a copy
   NodeList old_nodes;              // the versions that nodes run until an upgrade (tools/run/upgrade.h)
   // For containers that nodes create, by name. Other names are looked up during the run.
@@ -470,7 +481,11 @@ struct RunConfig {
                                                                 .max = 1u << 20});
   std::vector<Decision> overrides;
   std::optional<Script> script;  // the saved operations; the main phase ends at time_limit
+  CandidateSettings candidate;   // not stored
 };
+
+// The value of the override for all keys of that kind of decision.
+std::optional<int64_t> DefaultOf(const RunConfig& config, std::string_view kind);
 
 inline Seed SeedOf(const RunConfig& config) { return {config.seed, config.is_varied}; }
 
@@ -502,7 +517,7 @@ std::string TestDirectoryOf(const RunConfig& config);
 std::vector<std::string> AskedNodes(const RunConfig& config);
 
 // All programs of this machine in a run: that of --bin, then those of single nodes by name, then those of clients,
-// then the old versions.
+// then the old versions and the setups.
 template <typename Config>
 auto ProgramsOf(Config& config) {
   using Pointer = std::conditional_t<std::is_const_v<Config>, const Program*, Program*>;
@@ -517,6 +532,9 @@ auto ProgramsOf(Config& config) {
   }
   for (auto& node : config.old_nodes) {
     if (!node.container.has_value()) programs.push_back(&*node.program);
+  }
+  for (auto& node : config.nodes) {
+    if (node.service.has_value() && node.service->setup.has_value()) programs.push_back(&*node.service->setup);
   }
   return programs;
 }

@@ -81,9 +81,6 @@ absl::Status FindImages(std::vector<NodeSpec>* nodes) {
 
 std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vector<SetupRequest> workload) {
   const auto containers = ContainersOf(config);
-  for (const NodeConfig& node : config.nodes) {
-    if (node.traits.listens) workload.push_back({node.name, Json::ObjectOf({{"type", "listen"}}), "listen_ok"});
-  }
   if (containers.empty()) return workload;
   std::vector<SetupRequest> setup;
   std::map<std::string, Places> places;

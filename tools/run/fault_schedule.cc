@@ -69,7 +69,7 @@ std::vector<NodeNameList> GroupsOf(const RunConfig& config, const std::map<std::
     const auto allows = [&](const auto& nemesis) { return IsAmong(nemesis.second, node.name); };
     if (names_nodes ? !IsAmong(targets, node.name) : std::none_of(allowed.begin(), allowed.end(), allows)) continue;
     const auto group = std::find_if(groups.begin(), groups.end(), [&](const NodeNameList& each) {
-      return AreReplicas(*FindNode(config.nodes, each[0]), node);
+      return AreReplicas(config, *FindNode(config.nodes, each[0]), node);
     });
     (group == groups.end() ? groups.emplace_back() : *group).push_back(node.name);
   }
@@ -82,16 +82,27 @@ std::vector<NodeNameList> GroupsOf(const RunConfig& config, const std::map<std::
 
 }  // namespace
 
-// Replicas have the same image. They also have the same command, or names that differ only in digits (etcd1, etcd2).
-bool AreReplicas(const NodeConfig& a, const NodeConfig& b) {
-  if (!a.container.has_value() || !b.container.has_value()) return a.container.has_value() == b.container.has_value();
+// Replicas have the same image or program. They also have the same arguments, or names that differ only in digits
+// (etcd1, etcd2). All JSON-lines nodes form one cluster.
+bool AreReplicas(const RunConfig& config, const NodeConfig& a, const NodeConfig& b) {
+  if (a.container.has_value() != b.container.has_value() || a.traits.listens != b.traits.listens) return false;
+  if (!a.container.has_value() && !a.traits.listens) return true;
   const auto without_digits = [](std::string name) {
     std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
     return name;
   };
-  const bool has_same_command = a.program->bin == b.program->bin && a.program->args == b.program->args;
-  return a.container->digest == b.container->digest &&
-         (has_same_command || without_digits(a.name) == without_digits(b.name));
+  const Program& first = ProgramOf(config, a);
+  const Program& second = ProgramOf(config, b);
+  const bool has_same_code = a.container ? a.container->digest == b.container->digest : first.bin == second.bin;
+  return has_same_code &&
+         ((first.bin == second.bin && first.args == second.args) || without_digits(a.name) == without_digits(b.name));
+}
+
+bool HasSeveralServices(const RunConfig& config) {
+  const auto is_tested = [&](const NodeConfig& node) { return IsTested(config, node); };
+  const auto first = std::ranges::find_if(config.nodes, is_tested);
+  return std::ranges::any_of(
+      config.nodes, [&](const NodeConfig& node) { return is_tested(node) && !AreReplicas(config, *first, node); });
 }
 
 std::vector<Duration> PaceChangesOf(const RunConfig& config) {
@@ -156,6 +167,8 @@ std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config) {
   episodes.allowed = AllowedNodesOf(config);
   episodes.groups = GroupsOf(config, episodes.allowed);
   for (const NodeConfig& node : config.nodes) {
+    if (IsTested(config, node) || (node.traits.defines_operations && config.keeps_clients))
+      episodes.dependents.push_back(node.name);
     if (!node.container.has_value()) continue;
     for (const Dependency& dependency : node.container->after) episodes.links.emplace_back(node.name, dependency.node);
   }

@@ -26,7 +26,8 @@ Duration LongestExtensionOf(const RunConfig& config);
 bool PacesAllClients(const RunConfig& config);
 
 // Whether both nodes are replicas of one service.
-bool AreReplicas(const NodeConfig& a, const NodeConfig& b);
+bool AreReplicas(const RunConfig& config, const NodeConfig& a, const NodeConfig& b);
+bool HasSeveralServices(const RunConfig& config);
 
 // The faults that the schedule can inject, as Coverage names them.
 std::vector<std::string> ScheduledFaultNames(const RunConfig& config);

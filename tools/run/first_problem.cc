@@ -160,4 +160,11 @@ std::string_view StepNameOf(const Op& op) {
   return run.has_value() ? run->command : op.f.text();
 }
 
+bool IsCertainAnomaly(std::string_view kind) {
+  constexpr std::string_view kCertain[] = {"command-failed",       "duplicated",      "incompatible-order",
+                                           "inconsistent-offsets", "nonlinearizable", "two-holders"};
+  const bool is_of_adya = kind.starts_with('G');  // G0, G1c, G-single and so on
+  return is_of_adya || std::ranges::count(kCertain, kind) > 0;
+}
+
 }  // namespace gyre

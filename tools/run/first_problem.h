@@ -27,4 +27,7 @@ size_t FirstFaultIn(const History& history);
 // As WitnessStep::f.
 std::string_view StepNameOf(const Op& op);
 
+// Whether no later operation can explain the anomaly. Others, such as a lost element, may depend on the final reads.
+bool IsCertainAnomaly(std::string_view kind);
+
 }  // namespace gyre

@@ -54,6 +54,13 @@ inline constexpr NodeTraits kCommand{.paces_itself = true,
                                      .takes_aimed_pauses = true};
 }  // namespace node_kind
 
+// The settings of a node from `--service`.
+struct ServiceSettings {
+  uint64_t rank = 0;  // services start in this order, and the nodes of one rank are replicas
+  std::optional<Program> setup = {};
+  bool restarts = false;  // after an exit
+};
+
 struct NodeConfig {
   std::string name;
   NodeTraits traits = {.is_server = true};
@@ -64,6 +71,7 @@ struct NodeConfig {
   std::optional<UserCommand> workspace = {};  // a private copy of the user's directory
 
   OwnTest test = {};  // the command line of its test; without words, the test is named after its program
+  std::optional<ServiceSettings> service = {};
 };
 
 // INVARIANT: clients come last, sorted by name. The order decides addresses and process IDs, and so digests.
@@ -81,6 +89,7 @@ NodeConfig* FindNode(NodeList& nodes, std::string_view name);
 // The first node with that trait, or nullptr.
 const NodeConfig* FindNode(const NodeList& nodes, NodeTrait trait);
 bool HasContainers(const NodeList& nodes);
+inline bool HasServices(const NodeList& nodes) { return !nodes.empty() && nodes[0].service.has_value(); }
 bool IsContainer(const NodeList& nodes, std::string_view name);
 
 std::vector<const NodeConfig*> SortedByName(const NodeList& nodes);

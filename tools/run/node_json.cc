@@ -296,6 +296,35 @@ absl::Status ReadServe(const Json& json, RunConfig* config) {
   return absl::OkStatus();
 }
 
+Json WriteServices(const RunConfig& config) {
+  Json::Object services;
+  for (const NodeConfig& node : config.nodes) {
+    if (!node.service.has_value()) continue;
+    Json fields = Json::ObjectOf({{"rank", node.service->rank}, {"restarts", node.service->restarts}});
+    if (node.service->setup)
+      fields.Set("setup", VersionOf({.name = node.name, .program = node.service->setup}, config));
+    services.emplace_back(node.name, std::move(fields));
+  }
+  return services.empty() ? Json() : Json(std::move(services));
+}
+
+absl::Status ReadServices(const Json& json, RunConfig* config) {
+  for (NodeConfig& node : config->nodes) {
+    if (!node.traits.listens) continue;
+    const Json* fields = json.Find(node.name);
+    const Json* rank = fields == nullptr ? nullptr : fields->Find("rank");
+    if (rank == nullptr || !IsCount(*rank))
+      return WrongField("services", Concat(EscapeForTerminal(node.name), " needs a rank"));
+    NodeConfig setup = {node.name};
+    if (fields->Find("setup") != nullptr) {
+      if (absl::Status status = ReadHostProgram("services", *fields->Find("setup"), *config, &setup); !status.ok())
+        return status;
+    }
+    node.service = ServiceSettings{rank->AsUint(), setup.program, IsTrueIn(*fields, "restarts")};
+  }
+  return absl::OkStatus();
+}
+
 absl::Status ReadOldNodes(const Json& json, RunConfig* config) {
   constexpr char kField[] = "upgrade-from";
   const Json* nodes = json.Find("nodes");

@@ -17,6 +17,7 @@
 #include "sim/test_output/error_line.h"
 #include "tools/base/console.h"
 #include "tools/run/containers.h"
+#include "tools/run/delay_tape.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
@@ -24,6 +25,8 @@
 #include "tools/run/run_files.h"
 #include "tools/run/run_host.h"
 #include "tools/run/run_script.h"
+#include "tools/run/serve.h"
+#include "tools/run/service_setup.h"
 #include "tools/run/upgrade.h"
 #include "tools/run/workload_program.h"
 #include "tools/trace/recorder.h"
@@ -156,6 +159,8 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   for (const NodeConfig& node : config.nodes) {
     const bool has_health_check = node.container.has_value() && !node.container->health.command.empty();
     if (has_health_check && IsTested(config, node)) simulation.health_checked.push_back(node.name);
+    if (node.service.has_value() && node.service->restarts) simulation.supervised.push_back(node.name);
+    if (node.traits.runs_test) simulation.test = node.name;
     if (node.traits.is_client) simulation.others.push_back({.name = node.name, .role = NodeRole::kClient});
   }
   for (const ServiceRow& service : Services()) {
@@ -165,6 +170,8 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   simulation.init_timeout = config.init_timeout;
   simulation.setup_report = config.setup_timeout.value_or(Duration());
   simulation.max_messages = config.max_messages;
+  simulation.max_events = config.candidate.max_events;
+  simulation.skips_recovery_check = config.candidate.skips_recovery_check;
   simulation.max_line_bytes = config.max_line_bytes;
   return simulation;
 }
@@ -283,7 +290,7 @@ void AdaptNodes(const RunConfig& config, const std::vector<NodeSpec>& specs, Tes
     std::unique_ptr<Node>& node = (*nodes)[i];
     const bool is_command = specs[i].role == NodeRole::kServer && specs[i].command.has_value();
     if (is_command) node = MakeCommandNode(std::move(node), specs[i].command->directory, tests);
-    if (config.nodes[i].traits.listens) node = MakeServerNode(std::move(node));
+    if (config.nodes[i].traits.listens) node = MakeServerNode(std::move(node), config.nodes[i].service.has_value());
   }
 }
 
@@ -346,6 +353,16 @@ absl::Status CheckMachine(const RunResult& result) {
   return absl::OkStatus();
 }
 
+absl::Status AddVerdict(const RunConfig& config, ProgramRun* program, const TestsOfCommand& tests, RunResult* result) {
+  absl::StatusOr<Verdict> verdict =
+      program == nullptr ? JudgeHistory(config, result->simulation.history) : program->Check(&result->simulation);
+  if (!verdict.ok()) return verdict.status();
+  CheckResult(config, *std::move(verdict), result);
+  result->failed_tests = FailedTestsOf(tests.results, config.program, TestDirectoryOf(config));
+  if (result->valid != Validity::kInvalid) result->failed_tests = {.hides_skips = tests.list.hides_skips};
+  return CheckMachine(*result);
+}
+
 absl::Status CheckLoad(const RunConfig& config, bool has_workload) {
   if (!has_workload) return absl::InvalidArgumentError(Concat("There is no workload ", config.workload, "."));
   return ParseAvailability(config.availability).status();
@@ -367,7 +384,9 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   if (absl::Status status = CheckLoad(config, row != nullptr || program != nullptr); !status.ok()) return status;
   Decisions* door = nullptr;  // open as soon as nodes run
   absl::StatusOr<std::vector<NodeSpec>> specs = StartingNodesOf(config);
-  if (!specs.ok()) return specs.status();
+  const absl::StatusOr<std::vector<FinishedSetup>> setups = RunSetups(config);
+  if (!specs.ok() || !setups.ok()) return specs.ok() ? setups.status() : specs.status();
+  for (const FinishedSetup& setup : *setups) (*specs)[setup.node].first_files = setup.files;
   const Chooser choose = [&door](std::string_view kind, uint64_t key, Instant now, int64_t otherwise,
                                  absl::FunctionRef<int64_t(Draw&)> draw) {
     return door->Choose(kind, key, now, otherwise, draw);
@@ -383,8 +402,10 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   AddServices(config, choose, &nodes);
 
   RunFiles files(surroundings.directory, NodeNames(config.nodes));
+  TapeDeck deck(config.network, DefaultOf(config, "delay"), config.candidate.tape.get(), surroundings.tape);
   Decisions decisions(StartSeedOf(config), config.overrides, [&](const Decision& decision) {
     files.Record(decision);
+    deck.OnDecision(decision);
     if (surroundings.decided) surroundings.decided(decision);
   });
   door = &decisions;
@@ -396,13 +417,14 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   RunScript script(&config, &surroundings);
   if (absl::Status status = script.Check(workload); !status.ok()) return status;
   if (config.rpc_timeout > Duration()) workload.client.rpc_timeout = config.rpc_timeout;
-  workload.setup = SetupWithContainers(config, std::move(workload.setup));
+  workload.setup = SetupWithContainers(config, SetupWithServers(config, std::move(workload.setup)));
   const std::shared_ptr<const ReplyCensus> census = workload.census;
   SimulationHooks hooks =
       HooksOf(config, docker == nullptr ? config.nodes : docker->nodes(), surroundings, files, decisions, scope);
   if (program != nullptr) program->WatchLog(&hooks);
   if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until(host.host()); };
   host.AddHooks(&hooks);
+  deck.AddHooks(&hooks);
   SimulationConfig settings = SimulationConfigOf(config);
   if (docker != nullptr) docker->AddTo(&host.host(), &files, &hooks);
   if (docker != nullptr) docker->AddTo(&settings, &nodes);
@@ -414,18 +436,13 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   RunResult result = ResultOf(config, *std::move(simulation), census.get(), tests);
   result.files = files.Close();
   if (docker != nullptr) docker->Report(&result);
-  absl::StatusOr<Verdict> verdict =
-      program == nullptr ? JudgeHistory(config, result.simulation.history) : program->Check(&result.simulation);
-  if (!verdict.ok()) return verdict.status();
-  CheckResult(config, *std::move(verdict), &result);
-  if (absl::Status machine = CheckMachine(result); !machine.ok()) return machine;
-  result.failed_tests = FailedTestsOf(tests.results, config.program, TestDirectoryOf(config));
-  if (result.valid != Validity::kInvalid) result.failed_tests = {.hides_skips = tests.list.hides_skips};
+  if (absl::Status status = AddVerdict(config, program, tests, &result); !status.ok()) return status;
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   script.Report(program, &result);
   Report(host, config, &result);
   if (surroundings.needs_manifest) result.manifest = host.host().Manifest();
+  ReportSetups(*setups, &result);
   return result;
 }
 

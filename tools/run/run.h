@@ -33,6 +33,7 @@ struct RunSurroundings {
   bool lists_tests = false;        // as in HostConfig. It changes the run, so the run must not be stored.
   bool needs_manifest = true;      // it hashes every file that the nodes read
   bool records_script = false;     // REQUIRES: no `workload_program`
+  DelayTape* tape = nullptr;       // borrowed; the run records into it
   bool keep_files = false;
   size_t keep_calls = 0;  // so many of each node's system calls, in the result
   bool log_stderr = false;

@@ -74,8 +74,10 @@ std::vector<OutcomesSeen> OutcomesOf(const RunConfig& config, const SimulationRe
 }
 
 // The name must not depend on the number of nodes, which a sweep may vary.
-std::string NameOfReplicas(const std::vector<const NodeConfig*>& replicas) {
-  if (!replicas[0]->container.has_value() && !replicas[0]->program.has_value()) return "nodes";
+std::string NameOfReplicas(const RunConfig& config, const std::vector<const NodeConfig*>& replicas) {
+  const bool is_named =
+      replicas[0]->container || replicas[0]->program || replicas[0]->service || HasSeveralServices(config);
+  if (!is_named) return "nodes";
   std::string prefix = replicas[0]->name;
   std::vector<std::string> names;
   for (const NodeConfig* node : replicas) {
@@ -85,10 +87,10 @@ std::string NameOfReplicas(const std::vector<const NodeConfig*>& replicas) {
   return replicas.size() > 1 && prefix.size() > 1 ? prefix + "*" : absl::StrJoin(names, " ");
 }
 
-// A database and an application are no replicas, although neither runs in a container.
-bool ShareRow(const NodeConfig& a, const NodeConfig& b) {
+// JSON-lines nodes with different programs get different rows.
+bool ShareRow(const RunConfig& config, const NodeConfig& a, const NodeConfig& b) {
   const auto bin = [](const NodeConfig& node) { return node.program.has_value() ? node.program->bin : ""; };
-  return AreReplicas(a, b) && (a.container.has_value() || bin(a) == bin(b));
+  return AreReplicas(config, a, b) && (a.container.has_value() || a.traits.listens || bin(a) == bin(b));
 }
 
 // Merges the records of replicas. A service that no fault hit gets an empty record.
@@ -97,13 +99,13 @@ std::vector<ServiceSeen> ServicesOf(const RunConfig& config, const std::vector<S
   std::vector<std::vector<const NodeConfig*>> groups;
   for (const NodeConfig& node : config.nodes) {
     if (!node.traits.is_server || !IsTested(config, node)) continue;
-    const auto group = std::ranges::find_if(groups, [&](const auto& each) { return ShareRow(*each[0], node); });
+    const auto group = std::ranges::find_if(groups, [&](const auto& each) { return ShareRow(config, *each[0], node); });
     (group == groups.end() ? groups.emplace_back() : *group).push_back(&node);
   }
   std::vector<ServiceSeen> services;
   for (const std::vector<const NodeConfig*>& group : groups) {
     ServiceSeen& service = services.emplace_back();
-    service.name = NameOfReplicas(group);
+    service.name = NameOfReplicas(config, group);
     service.replicas = group.size();
     for (const ServiceSeen& seen : of_nodes) {
       if (std::ranges::count(group, seen.name, &NodeConfig::name) > 0) service.Merge(seen);

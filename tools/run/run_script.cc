@@ -49,7 +49,12 @@ void RunScript::Report(ProgramRun* program, RunResult* result) {
   if (link_results_ != nullptr) link_results_(&script.main);
   if (program != nullptr) program->LinkResults(&script);
   result->script = std::move(script);
-  result->main_phase = recorded_.end;
+  // A crash can end the main phase long after the last call of the generator.
+  const SimulationResult& run = result->simulation;
+  const bool is_cut_short =
+      config_.fails_fast && !run.findings.empty() &&
+      std::ranges::none_of(run.history.ops(), [](const Op& op) { return op.final || op.recovery; });
+  result->main_phase = is_cut_short ? run.end - run.main_start : recorded_.end;
 }
 
 RunConfig WithRecordedScript(RunConfig config, const RunResult& result) {

@@ -61,8 +61,10 @@ Json ToJson(const ScriptedOp& op, const std::string& node) {
   if (op.overlaps.has_value()) json.Set("overlaps", *op.overlaps);
   Json::Array links;
   for (const ResultLink& link : op.follows) {
-    links.push_back(Json::ObjectOf(
-        {{"argument", link.argument}, {"id", link.operation}, {"result", link.result}, {"was", link.was}}));
+    links.push_back(Json::ObjectOf({{"argument", link.is_condition ? Json() : Json(link.argument)},
+                                    {"id", link.operation},
+                                    {"result", link.result},
+                                    {"was", link.was}}));
   }
   if (!links.empty()) json.Set("follows", std::move(links));
   return WithFieldOrder(std::move(json));
@@ -79,8 +81,13 @@ bool ReadLinks(const Json& json, ScriptedOp* op) {
     const Json* argument = link.Find("argument");
     const Json* result = link.Find("result");
     const Json* was = link.Find("was");
-    const bool has_paths = argument != nullptr && argument->is_array() && result != nullptr && result->is_array();
+    const bool has_paths =
+        argument != nullptr && (argument->is_array() || argument->is_null()) && result != nullptr && result->is_array();
     if (!has_paths || was == nullptr || op->id == 0 || !HasCount(link, "id", op->id - 1)) return false;
+    if (argument->is_null()) {
+      op->follows.push_back({{}, link.Find("id")->AsUint(), result->AsArray(), *was, true});
+      continue;
+    }
     const Json* leaf = FindByPath(op->value, argument->AsArray());
     if (leaf == nullptr || leaf->is_array() || leaf->is_object()) return false;
     op->follows.push_back({argument->AsArray(), link.Find("id")->AsUint(), result->AsArray(), *was});

@@ -1,5 +1,6 @@
 #include "tools/run/serve.h"
 
+#include <algorithm>
 #include <map>
 #include <vector>
 
@@ -39,7 +40,7 @@ std::string WithPlaceholdersFilled(const std::string& word, const NodeLists& lis
 Program ServedProgramOf(const RunConfig& config, const NodeConfig& node) {
   NodeLists lists = {{"node", {node.name}}, {"nodes", {}}, {"peers", {}}};
   for (const NodeConfig& other : config.nodes) {
-    if (!other.traits.listens) continue;
+    if (!other.traits.listens || (node.service && other.service->rank != node.service->rank)) continue;
     if (other.name == node.name) lists["index"] = {Concat(lists["nodes"].size())};
     lists["nodes"].push_back(other.name);
     if (other.name != node.name) lists["peers"].push_back(other.name);
@@ -52,6 +53,31 @@ Program ServedProgramOf(const RunConfig& config, const NodeConfig& node) {
   for (auto& [name, value] : program.env) value = WithPlaceholdersFilled(value, lists);
   for (std::string& argument : program.args) argument = WithPlaceholdersFilled(argument, lists);
   return program;
+}
+
+std::vector<SetupRequest> SetupWithServers(const RunConfig& config, std::vector<SetupRequest> setup) {
+  // Computing takes almost no virtual time, so a server needs longer only if it sleeps or waits for another node.
+  constexpr Duration kTimeToListen = Seconds(2);
+  const auto listen = [&](const NodeConfig& node, std::optional<Duration> patience, std::vector<size_t> after) {
+    setup.push_back({node.name, Json::ObjectOf({{"type", "listen"}}), "listen_ok", std::move(after)});
+    if (patience.has_value()) setup.back().body.Set("patience", patience->ns());
+  };
+  const std::vector<std::string> asked =
+      HasNode(config, &NodeTraits::defines_operations) ? AskedNodes(config) : config.asked;
+  std::map<uint64_t, std::vector<size_t>> requests;  // by rank
+  for (const NodeConfig& node : config.nodes) {
+    const bool must_listen = std::ranges::count(asked, node.name) > 0;
+    if (node.service.has_value()) {
+      requests[node.service->rank + 1].push_back(setup.size());
+      listen(node, kTimeToListen, requests[node.service->rank]);
+      if (must_listen) listen(node, std::nullopt, {setup.size() - 1});
+    } else if (node.traits.listens) {
+      // A program of --node may be a worker, or a slow server. So it gets almost all of the time.
+      const bool may_be_worker = node.program.has_value() && !must_listen;
+      listen(node, may_be_worker ? std::optional(config.init_timeout * 99 / 100) : std::nullopt, {});
+    }
+  }
+  return setup;
 }
 
 }  // namespace gyre

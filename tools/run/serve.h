@@ -5,11 +5,15 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "sim/loop/simulation_config.h"
 #include "tools/run/config.h"
 
 namespace gyre {
 
 // The node's program, with its placeholders replaced and with GYRE_NODE and the related environment variables.
 Program ServedProgramOf(const RunConfig& config, const NodeConfig& node);
+
+// Adds the requests that start the servers and wait until they are ready (sim/nodes/server_node.h).
+std::vector<SetupRequest> SetupWithServers(const RunConfig& config, std::vector<SetupRequest> setup);
 
 }  // namespace gyre

@@ -16,6 +16,8 @@ std::vector<std::string> WithStandardFaults(std::vector<std::string> faults);
 
 // Whether a client node, such as a workload program, connects to real servers. The node of a user's test is not one.
 bool HasTcpClients(const RunConfig& run);
+// Whether the run may have a connection that a hang-up applies to.
+bool CanHangUp(const RunConfig& run);
 
 // Removes the faults that cannot affect this run, except those that the user has `named`.
 void RemoveIdleStandardFaults(const std::vector<std::string>& named, RunConfig* run);

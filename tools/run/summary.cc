@@ -16,8 +16,10 @@ bool ShownAtEnd(const RunConfig& config, const RunResult& result) {
   const std::vector<int64_t> named = NamedOperations(result.anomalies[0].witness);
   return std::any_of(named.begin(), named.end(), [&](int64_t position) {
     const size_t at = static_cast<size_t>(position);
-    return at < history.size() && history[at].type == OpType::kInvoke &&
-           history[at].time >= result.simulation.main_start + config.time_limit;
+    if (at >= history.size() || history[at].type != OpType::kInvoke) return false;
+    // An operation of a script may wait for its client until after the time limit.
+    if (config.script.has_value()) return history[at].final || history[at].recovery;
+    return history[at].time >= result.simulation.main_start + config.time_limit;
   });
 }
 

@@ -53,7 +53,7 @@ absl::StatusOr<std::vector<NodeSpec>> StartingNodesOf(const RunConfig& config) {
   RunConfig old_run = config;
   for (NodeConfig& node : old_run.nodes) {
     const NodeConfig* old = FindNode(config.old_nodes, node.name);
-    if (old != nullptr) node = {node.name, node.traits, old->program, old->container};
+    if (old != nullptr) node = {node.name, node.traits, old->program, old->container, {}, {}, node.service};
   }
   std::vector<NodeSpec> specs = NodesOf(old_run);
   if (const absl::Status images = FindImages(&specs); !images.ok()) return images;

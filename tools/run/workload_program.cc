@@ -22,6 +22,8 @@
 namespace gyre {
 namespace {
 
+constexpr char kSetupTimeout[] = "The workload's setup did not succeed within ";
+
 // REQUIRES: `status` is an error of workloads/program.h.
 absl::Status EscapedMistake(const absl::Status& status) {
   CHECK(!status.ok());
@@ -29,6 +31,10 @@ absl::Status EscapedMistake(const absl::Status& status) {
 }
 
 }  // namespace
+
+bool IsSetupTimeout(const absl::Status& status) {
+  return IsWorkloadMistake(status) && ToStd(status.message()).starts_with(kSetupTimeout);
+}
 
 std::string DescribeLogTail(const std::string& node, std::string_view log) {
   constexpr ptrdiff_t kShownLines = 8;
@@ -132,13 +138,13 @@ absl::Status ProgramRun::CheckWorkloadNode(const SimulationResult& simulation) c
   return absl::InvalidArgumentError(DescribeFailedSetup());
 }
 
-// The run is not stored, so the message has what its logs would show. A sweep may have drawn the latency.
+// A sweep may have drawn the latency.
 std::string ProgramRun::DescribeFailedSetup() const {
   const std::string tail = IndentedTail(logs_[own_node()]);
-  std::string text = Concat("The workload's setup did not succeed within ", ToString(config_.init_timeout),
-                            " of virtual time (--init-timeout), in seed ", ToString(SeedOf(config_)),
-                            " with a latency of ", FormatDuration(config_.network.latency, Milliseconds(1)),
-                            " ms (--latency)", tail.empty() ? "." : ":", tail);
+  std::string text =
+      Concat(kSetupTimeout, ToString(config_.init_timeout), " of virtual time (--init-timeout), in seed ",
+             ToString(SeedOf(config_)), " with a latency of ", FormatDuration(config_.network.latency, Milliseconds(1)),
+             " ms (--latency)", tail.empty() ? "." : ":", tail);
   for (size_t node = 0; node < logs_.size(); ++node) {
     const std::string lines = node == own_node() ? "" : DescribeLogTail(config_.nodes[node].name, logs_[node]);
     if (!lines.empty()) text += Concat("\n", lines);

@@ -55,5 +55,7 @@ class ProgramRun {
 
 // Whether an error of Run is a mistake in the workload, and not a problem of the machine.
 inline bool IsWorkloadMistake(const absl::Status& status) { return absl::IsUnknown(status); }
+// Whether the mistake is that the workload's setup timed out.
+bool IsSetupTimeout(const absl::Status& status);
 
 }  // namespace gyre

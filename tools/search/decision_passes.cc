@@ -1,30 +1,18 @@
 // Decisions have keys that count nothing, so the removal of one leaves the others as they were. The remainder of a kind
-// is an override for all keys, plus the exceptions.
+// is an override for all keys, plus the exceptions. Decisions about messages are removed from the tape instead.
 #include <algorithm>
-#include <cstdlib>
-#include <map>
 #include <numeric>
 #include <utility>
 
 #include "sim/net/hang_ups.h"
 #include "tools/search/changes.h"
 #include "tools/search/passes.h"
-#include "workloads/program_load.h"
 
 namespace gyre {
 namespace {
 
-// A first_ command, or one of DelaysOfStart.
 bool IsOfSetup(const Decision& decision, const Trial& trial) {
-  const bool stays = decision.kind == kOperationKind || (decision.kind == kDelay && trial.summary.packets > 0);
-  return stays && Instant(decision.at) < trial.main_start;
-}
-
-// The value of the override for all keys of the kind.
-std::optional<int64_t> DefaultOf(const RunConfig& config, std::string_view kind) {
-  const auto found = std::ranges::find_if(
-      config.overrides, [&](const Decision& each) { return each.kind == kind && each.key == kAnyKey; });
-  return found == config.overrides.end() ? std::nullopt : std::optional(found->value);
+  return decision.kind == kDelay && Instant(decision.at) < trial.main_start;
 }
 
 // The constant delays to try, the most natural one first.
@@ -36,30 +24,61 @@ std::vector<int64_t> ConstantDelaysOf(const NetworkConfig& network) {
   return constants;
 }
 
-// A decision is the more likely to be needed, the more it differs from `otherwise`, and the later it comes.
-void RemoveItems(Shrinker& shrinker, std::string_view kind, int64_t otherwise) {
+// The start of servers with sockets stays as it is, because it is expensive, and a snapshot has it.
+RunConfig WithConstantDelay(const RunConfig& config, const Trial& trial, int64_t constant) {
+  if (trial.summary.packets > 0) return WithOnly(config, trial, kDelay, constant, {});
+  return WithOverrides(config, kDelay, {{kDelay, kAnyKey, constant, 0}});
+}
+
+void RemoveItems(Shrinker& shrinker, std::string_view kind) {
   std::vector<Decision> items;
   std::vector<double> weights;
   for (const TakenDecision* taken : ItemsOf(shrinker.best(), shrinker.trial(), kind)) {
     items.push_back(taken->decision);
-    const double size = kind == kDelay ? static_cast<double>(std::abs(taken->decision.value - otherwise)) : 1;
-    weights.push_back(Instant(taken->decision.at) > shrinker.trial().witness.shown ? 1e-4 : 1 + size * size);
+    weights.push_back(Instant(taken->decision.at) > shrinker.trial().witness.shown ? 1e-4 : 1);
   }
   const auto keep = [&](std::vector<Decision> kept) {
-    return WithOnly(shrinker.best(), shrinker.trial(), kind, otherwise, std::move(kept));
+    return WithOnly(shrinker.best(), shrinker.trial(), kind, 0, std::move(kept));
   };
   if (!items.empty() && DefaultOf(shrinker.best(), kind) == std::nullopt && shrinker.Try(keep({}))) return;
   shrinker.Remove(items, NeedOf(std::move(weights), 1.5), keep);
 }
 
-RunConfig WithDraws(RunConfig config, std::vector<Decision> draws, int64_t value) {
-  for (Decision& draw : draws) {
-    std::erase_if(config.overrides,
-                  [&](const Decision& each) { return each.kind == kDrawKind && each.key == draw.key; });
-    draw.value = value;
-  }
-  config.overrides.insert(config.overrides.end(), draws.begin(), draws.end());
+RunConfig WithSends(RunConfig config, std::vector<TapedSend> sends) {
+  config.candidate.tape = std::make_shared<DelayTape>(DelayTape{std::move(sends)});
   return config;
+}
+
+// Minimizes the sends with a positive `weight`, and resets the others of them. Sends just after a step matter most.
+void RemoveSends(Shrinker& shrinker, const RunConfig& base, absl::FunctionRef<double(const TapedSend&)> weight,
+                 absl::FunctionRef<void(TapedSend*)> reset) {
+  constexpr size_t kMaxCandidates = 32;
+  const std::vector<TapedSend> sends = base.candidate.tape->sends;
+  const std::vector<Duration> times = TimesOf(shrinker.steps());
+  const auto reach = static_cast<double>((base.network.latency * 10 + Milliseconds(10)).ns());
+  std::vector<size_t> items;
+  std::vector<double> weights;
+  for (size_t i = 0; i < sends.size(); ++i) {
+    if (weight(sends[i]) <= 0) continue;
+    const auto next = std::ranges::upper_bound(times, sends[i].at);
+    const bool is_outside = next == times.begin() || sends[i].at > shrinker.shown();
+    const double distance = is_outside ? 100 : static_cast<double>((sends[i].at - next[-1]).ns()) / reach;
+    items.push_back(i);
+    weights.push_back(weight(sends[i]) / (1 + distance * distance));
+  }
+  const auto keep = [&](const std::vector<size_t>& kept) {
+    std::vector<TapedSend> changed = sends;
+    for (const size_t i : items) {
+      if (!std::ranges::binary_search(kept, i)) reset(&changed[i]);
+    }
+    return WithSends(base, std::move(changed));
+  };
+  if (!items.empty() && !shrinker.Try(keep({})))
+    shrinker.Remove(items, NeedOf(std::move(weights), 2), keep, kMaxCandidates);
+}
+
+void ResetDelay(TapedSend* send) {
+  for (int64_t* delay : {&send->delay, &send->copy}) *delay = *delay < 0 ? *delay : TapedSend::kUsual;
 }
 
 }  // namespace
@@ -83,20 +102,6 @@ RunConfig WithOnly(const RunConfig& config, const Trial& trial, std::string_view
   return WithOverrides(config, kind, kept);
 }
 
-std::vector<std::pair<size_t, Decision>> NonzeroDrawsOf(const RunConfig& config, const Trial& trial) {
-  std::vector<std::pair<size_t, Decision>> draws;
-  size_t position = 0;
-  for (const TakenDecision& taken : trial.decisions) {
-    const Decision& decision = taken.decision;
-    if (decision.kind == kOperationKind) position = 0;
-    // Later draws are those of the recovery check.
-    if (decision.kind != kDrawKind || Instant(decision.at) >= trial.main_start + config.time_limit) continue;
-    if (decision.value > 0) draws.emplace_back(position, decision);
-    ++position;
-  }
-  return draws;
-}
-
 std::vector<double> NeedOf(std::vector<double> weights, double expected) {
   const double sum = std::accumulate(weights.begin(), weights.end(), 0.0);
   for (double& each : weights) each = std::clamp(each * expected / sum, 1e-9, 0.45);
@@ -105,9 +110,8 @@ std::vector<double> NeedOf(std::vector<double> weights, double expected) {
 
 RunConfig WithCalmNetwork(RunConfig config, const Trial& trial) {
   const std::vector<int64_t> constants = ConstantDelaysOf(config.network);
-  if (!constants.empty() && !DefaultOf(config, kDelay)) config = WithOnly(config, trial, kDelay, constants[0], {});
-  if (config.network.loss.num > 0) config = WithOnly(config, trial, "loss", 0, {});
-  return config.network.duplicate.num > 0 ? WithOnly(config, trial, "duplicate", 0, {}) : config;
+  if (!constants.empty() && !DefaultOf(config, kDelay)) config = WithConstantDelay(config, trial, constants[0]);
+  return WithSends(std::move(config), {});
 }
 
 // On a network without randomness, the removal of an operation shifts nothing else.
@@ -117,39 +121,34 @@ void CalmNetwork(Shrinker& shrinker) {
 }
 
 void RemoveDecisions(Shrinker& shrinker) {
-  for (const char* kind : {"loss", "duplicate", "service", "thread", "disk", kHangUpKind}) {
-    RemoveItems(shrinker, kind, 0);
-  }
+  RemoveSends(
+      shrinker, RunConfig(shrinker.best()),
+      [](const TapedSend& send) { return send.copy == TapedSend::kNoCopy ? 0 : 1; },
+      [](TapedSend* send) { send->copy = TapedSend::kNoCopy; });
+  RemoveSends(
+      shrinker, RunConfig(shrinker.best()),
+      [](const TapedSend& send) { return send.delay == TapedSend::kLost ? 1 : 0; },
+      [](TapedSend* send) { send->delay = TapedSend::kUsual; });
+  for (const char* kind : {"service", "thread", "disk", kHangUpKind}) RemoveItems(shrinker, kind);
 }
 
+// A delay is the more likely to be needed, the more it differs from the constant one.
 void RemoveDelays(Shrinker& shrinker) {
   const std::vector<int64_t> constants = ConstantDelaysOf(shrinker.best().network);
   if (constants.empty() || shrinker.size().delays == 0) return;
-  const auto constant = [&](size_t i) { return WithOnly(shrinker.best(), shrinker.trial(), kDelay, constants[i], {}); };
-  if (shrinker.Try(constants.size(), constant).has_value()) return;
-  RemoveItems(shrinker, kDelay, DefaultOf(shrinker.best(), kDelay).value_or(constants[0]));
-}
-
-// A lower draw gives a simpler argument. Equal draws at one position are lowered together, since a failure usually
-// needs equal keys. The first draw mostly picks the operation's function.
-void LowerDraws(Shrinker& shrinker) {
-  constexpr size_t kMaxSingles = 6;
-  const auto draws = [&] { return NonzeroDrawsOf(shrinker.best(), shrinker.trial()); };
-  const auto lower = [&](const std::vector<Decision>& group) {
-    const auto fails = [&](int64_t value) { return shrinker.Try(WithDraws(shrinker.best(), group, value)); };
-    if (!fails(0)) FindBoundary({0, group[0].value}, fails, {.precision = 16, .likely = {1}});
+  std::vector<TapedSend> sends = shrinker.best().candidate.tape->sends;
+  for (TapedSend& send : sends) ResetDelay(&send);
+  const auto with_constant = [&](size_t i) {
+    return WithSends(WithConstantDelay(shrinker.best(), shrinker.trial(), constants[i]), sends);
   };
-  std::vector<Decision> arguments;
-  for (const auto& [position, draw] : draws()) {
-    if (position > 0) arguments.push_back(draw);
-  }
-  if (!arguments.empty()) shrinker.Try(WithDraws(shrinker.best(), arguments, 0));
-  std::map<std::pair<size_t, int64_t>, std::vector<Decision>> groups;
-  for (const auto& [position, draw] : draws()) groups[{position, draw.value}].push_back(draw);
-  for (const auto& [unused, group] : groups) lower(group);
-  if (const auto singles = draws(); singles.size() <= kMaxSingles) {
-    for (const auto& [position, draw] : singles) lower({draw});
-  }
+  if (shrinker.Try(constants.size(), with_constant).has_value()) return;
+  const int64_t constant = DefaultOf(shrinker.best(), kDelay).value_or(constants[0]);
+  const auto weight = [&](const TapedSend& send) {
+    const int64_t delay = std::max(send.delay, send.copy);
+    const auto difference = static_cast<double>(delay - constant);
+    return delay < 0 ? 0 : 1 + difference * difference;
+  };
+  RemoveSends(shrinker, WithOnly(shrinker.best(), shrinker.trial(), kDelay, constant, {}), weight, ResetDelay);
 }
 
 }  // namespace gyre

@@ -5,12 +5,11 @@
 #include <utility>
 
 #include "sim/clients/generator.h"
+#include "tools/run/delay_tape.h"
 
 namespace gyre {
 namespace {
 
-// Shorter faults are easy to read as they are.
-constexpr Duration kLongFault = Seconds(10);
 constexpr Duration kLargeJump = Seconds(1);
 constexpr char kClocks[] = "clocks";
 constexpr char kJump[] = "jump";
@@ -73,16 +72,26 @@ RunConfig WithStretch(RunConfig config, std::pair<Duration, Duration> span, Dura
   };
   for (Fault& each : config.faults) each.at = moved(each.at);
   for (Duration& change : config.pace_changes) change = moved(change);
-  for (size_t i = 0; config.script && i < config.script->main.size(); ++i) {
-    config.script->main[i].at = moved(config.script->main[i].at);
+  const auto is_dropped = [&](Duration time) { return cut == Cut::kTail && time >= begin + size && time < end; };
+  const auto move_all = [&](auto& list) {
+    std::erase_if(list, [&](const auto& each) { return is_dropped(each.at); });
+    for (auto& each : list) each.at = moved(each.at);
+  };
+  if (config.script.has_value()) move_all(config.script->main);
+  if (config.candidate.tape != nullptr) {
+    DelayTape tape = *config.candidate.tape;
+    move_all(tape.sends);
+    config.candidate.tape = std::make_shared<DelayTape>(std::move(tape));
   }
   config.time_limit = Milliseconds((moved(config.time_limit).ns() + 999'999) / 1'000'000);
+  if (config.script && !config.script->main.empty() && config.script->main.back().at >= config.time_limit) {
+    config.time_limit = config.time_limit + Milliseconds(1);
+  }
   for (Decision& decision : config.overrides) {
     // The value of an operation is the time of its invocation, unless it is 0 or 1.
     if (decision.kind != kOperationKind || decision.value <= 1) continue;
     const Duration at = Instant(decision.value) - main_start;
-    const bool is_dropped = cut == Cut::kTail && at >= begin + size && at < end;
-    decision.value = is_dropped ? 0 : (main_start + moved(at)).ns();
+    decision.value = is_dropped(at) ? 0 : (main_start + moved(at)).ns();
     decision.at = std::min(decision.at, (main_start + moved(at)).ns());
   }
   return config;

@@ -11,6 +11,9 @@
 
 namespace gyre {
 
+// Shorter faults are easy to read as they are.
+inline constexpr Duration kLongFault = Seconds(10);
+
 struct FaultSize {
   enum class Kind : uint8_t { kLength, kJump };
   Kind kind = Kind::kLength;

@@ -1,4 +1,4 @@
-// The passes of the shrinker, whose table in shrinker.cc has their order. A pass only proposes candidates.
+// The passes of the shrinker, whose order is in Shrinker::Shrink. A pass only proposes candidates.
 #pragma once
 
 #include <string_view>
@@ -9,30 +9,52 @@
 
 namespace gyre {
 
-// operation_passes.cc
+// A run of this size is readable.
+inline constexpr size_t kFewOperations = 10;
+inline constexpr size_t kFewFaults = 3;
+
+// removal_passes.cc
 void TryWitness(Shrinker& shrinker);
+void RemoveClasses(Shrinker& shrinker);
+void RemoveSuffix(Shrinker& shrinker);
+void RemovePrefix(Shrinker& shrinker);
+void RemoveSteps(Shrinker& shrinker);
+void RemoveRetries(Shrinker& shrinker);
+// A bold guess, which ends at `limit`. If the witness ends with a read, every node gets that read again afterwards.
+RunConfig GuessOf(const Shrinker& shrinker, Steps steps, Duration limit);
+
+// scenario_passes.cc
 void AimHangUp(Shrinker& shrinker);
 void AimFault(Shrinker& shrinker);
+void MoveWindows(Shrinker& shrinker);
+
+// time_passes.cc
+void EndEarly(Shrinker& shrinker);
 void ShortenTime(Shrinker& shrinker);
-void RemoveOperations(Shrinker& shrinker);
-void RemoveRetries(Shrinker& shrinker);
-void RemoveClients(Shrinker& shrinker);
-// `smaller` has fewer nodes than the best run. Moves its operations to clients that keep different nodes apart.
-RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller);
-inline constexpr size_t kFewOperations = 10;
+void CloseGaps(Shrinker& shrinker);
+void SeparateFaults(Shrinker& shrinker);
+void SeparateAndRound(Shrinker& shrinker);
+// The time limit that the failure needs.
+Duration HorizonOf(const Shrinker& shrinker);
+// False if the run has no script, or if even a correct system may need the time between its faults.
+bool MayMoveSteps(const RunConfig& config);
 
 // fault_passes.cc
-void RemoveFaults(Shrinker& shrinker);
+void MergeFaults(Shrinker& shrinker);
+void SimplifyFaults(Shrinker& shrinker);
 void FindThresholds(Shrinker& shrinker);
+
+// node_passes.cc
 void RemoveNodes(Shrinker& shrinker);
-// The run with the given time limit, and only the faults that are active at some time between `from` and that limit.
-RunConfig WithTimeSpan(RunConfig config, Duration from, Duration limit);
+void RemoveClients(Shrinker& shrinker);
+
+// argument_pass.cc
+void LowerArguments(Shrinker& shrinker);
 
 // decision_passes.cc
 void CalmNetwork(Shrinker& shrinker);
 void RemoveDecisions(Shrinker& shrinker);
 void RemoveDelays(Shrinker& shrinker);
-void LowerDraws(Shrinker& shrinker);
 // The run with constant delays, and without losses and duplicates.
 RunConfig WithCalmNetwork(RunConfig config, const Trial& trial);
 // The decisions of a kind that a pass may remove.
@@ -40,8 +62,6 @@ std::vector<const TakenDecision*> ItemsOf(const RunConfig& config, const Trial& 
 // The run in which all decisions of a kind have the value `otherwise`, except for `kept` and those of the setup.
 RunConfig WithOnly(const RunConfig& config, const Trial& trial, std::string_view kind, int64_t otherwise,
                    std::vector<Decision> kept);
-// Each draw of a workload program that is not zero, and its position among the draws of its operation.
-std::vector<std::pair<size_t, Decision>> NonzeroDrawsOf(const RunConfig& config, const Trial& trial);
 // Scales weights to probabilities for Minimize, so that about `expected` items are needed.
 std::vector<double> NeedOf(std::vector<double> weights, double expected);
 

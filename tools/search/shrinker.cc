@@ -1,37 +1,37 @@
 #include "tools/search/shrinker.h"
 
 #include <algorithm>
-#include <iterator>
+#include <bit>
+#include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 
+#include "sim/net/hang_ups.h"
 #include "tools/search/changes.h"
 #include "tools/search/passes.h"
 
 namespace gyre {
 
 struct Shrinker::Pass {
-  enum Trait : uint8_t {
-    kRepeats = 1,      // whenever another pass has removed something; otherwise it runs once in each round
-    kWaits = 2,        // until no further round follows
-    kIsFinal = 4,      // it runs once, after the last round
-    kForCommands = 8,  // it also applies to `gyre run`
-    kIsInert = 16,     // its success helps no other pass
-    kIsEarly = 32,     // it runs only in the first round
-  };
   const char* name;
   void (*run)(Shrinker& shrinker);
-  int traits = 0;
 };
 
 namespace {
 
-struct Round {
-  size_t seeds;   // for each candidate that may shift later events
-  size_t enough;  // another round follows if more operations and faults remain
-};
-constexpr Round kRounds[] = {{1, 3}, {3, 5}, {8, SIZE_MAX}};
-constexpr size_t kPatience = 8;  // candidates, for each seed of the round
+constexpr uint64_t kEventsOfStart = 1000;  // starting or restoring a run costs about as much
+constexpr size_t kSmallEnough = 6;         // operations and faults; no window is tried for such a run
+
+size_t StepCountOf(const RunSize& size) { return size.operations + size.faults; }
+
+// The order of runs, most significant first. Until a run has a constant delay, the number of its delays means nothing.
+auto RankOf(const RunConfig& config, const RunSize& size) {
+  const size_t others =
+      size.losses + size.duplicates + size.stale_reads + size.switches + size.disk_losses + size.hang_ups;
+  const bool is_random = size.delays > 0 && !DefaultOf(config, kDelay).has_value();
+  return std::tuple(StepCountOf(size), size.nodes, is_random, size.pauses, others, is_random ? 0 : size.delays);
+}
 
 RunSize SizeOf(const RunConfig& config, const Trial& trial) {
   const auto count = [&](std::string_view kind) { return ItemsOf(config, trial, kind).size(); };
@@ -47,94 +47,134 @@ RunSize SizeOf(const RunConfig& config, const Trial& trial) {
           .switches = count("thread"),
           .pauses = PausesIn(trial).size(),
           .disk_losses = count("disk"),
-          .draws = NonzeroDrawsOf(config, trial).size(),
+          .hang_ups = count(kHangUpKind),
           .time = config.time_limit};
 }
 
-// The start of the run stays the same. The reseed goes first, so that overrides of a whole kind still apply.
-RunConfig WithMainSeed(RunConfig config, Instant main_start, uint64_t seed) {
-  std::erase_if(config.overrides,
-                [&](const Decision& each) { return each.kind == "reseed" && each.at == main_start.ns(); });
-  config.overrides.insert(config.overrides.begin(), {"reseed", "", static_cast<int64_t>(seed), main_start.ns()});
+// Replaces the tape by overrides with the same effect, and drops the overrides of removed messages and operations.
+RunConfig WithoutTape(RunConfig config, const Trial& trial) {
+  const bool has_tape = config.candidate.tape != nullptr;
+  const std::optional<int64_t> constant = DefaultOf(config, kDelay);
+  std::set<std::string_view> used;
+  std::vector<Decision> taped;
+  for (const TakenDecision& taken : trial.decisions) {
+    const Decision& decision = taken.decision;
+    if (!has_tape || !IsOfMessage(decision) || Instant(decision.at) < trial.main_start) {
+      used.insert(decision.key);
+    } else if (decision.kind != kDelay || decision.value != constant) {
+      taped.push_back(decision);
+    }
+  }
+  std::erase_if(config.overrides, [&](const Decision& each) {
+    const bool may_be_stale = IsOfMessage(each) || each.kind == kOperationKind || each.kind == kClientKind;
+    return may_be_stale && each.key != kAnyKey && !used.contains(each.key);
+  });
+  for (const auto& [kind, chance] : {std::pair("loss", config.network.loss), {"duplicate", config.network.duplicate}}) {
+    if (has_tape && chance.num > 0 && DefaultOf(config, kind) != 0) config.overrides.push_back({kind, kAnyKey, 0, 0});
+  }
+  config.overrides.insert(config.overrides.end(), taped.begin(), taped.end());
   return config;
 }
 
 }  // namespace
 
 absl::Status Shrinker::Begin(const RunSummary* recorded, const std::string& test) {
-  absl::StatusOr<Trial> trial = trials_->Required(best_);
+  absl::StatusOr<Trial> trial = trials_->RequiredWithScript(best_);
   if (!trial.ok()) return trial.status();
   if (absl::Status status = CheckSearchable(recorded, trial->summary, "shrink"); !status.ok()) return status;
   given_ = best_;
   failure_ = FailureGate::Of(trial->summary, test);
+  if (IsCertainAnomaly(failure_.failure.anomaly) && !HasUsersTest(best_)) failure_ = failure_.AtAnyTime();
   Accept(best_, *std::move(trial));
   original_size_ = size_;
+  const auto first = std::ranges::find_if(
+      steps_, [](const RunStep& step) { return step.is_main_operation() && step.outcome == OpType::kOk; });
+  if (first != steps_.end()) ready_ = first->from;
   if (HasNode(best_, &NodeTraits::is_standalone)) return absl::OkStatus();
-  // A candidate that sends ever more messages is useless.
-  best_.max_messages = std::min(best_.max_messages, 2 * (trial_.summary.messages + trial_.summary.packets) + 1000);
+  if (best_.script.has_value()) best_.fails_fast = false;  // the script has the early end
+  // The last faults end with the last operation. Its removal must not move that time.
+  for (const RunStep& step : best_.script && !shows_in_main_phase() ? steps_ : Steps()) {
+    if (step.is_main_operation()) best_.time_limit = std::max(best_.time_limit, step.to);
+  }
   // The operations of the recovery check cannot be removed, so they must not become the witness.
-  const bool shows_earlier = trial_.witness.operations.empty() ? shows_in_main_phase() : !trial_.summary.in_recovery;
-  if (shows_earlier) best_.recover_within = Duration();
+  best_.candidate.skips_recovery_check =
+      trial_.witness.operations.empty() ? shows_in_main_phase() : !trial_.summary.in_recovery;
   return absl::OkStatus();
 }
 
 RunConfig Shrinker::Result() const {
-  RunConfig result = best_;
-  result.max_messages = given_.max_messages;
+  RunConfig result = WithoutTape(tried_, trial_);
+  result.candidate = {};
   result.init_timeout = given_.init_timeout;
-  result.recover_within = given_.recover_within;
   result.converge_within = given_.converge_within;
   return result;
 }
 
 void Shrinker::Shrink() {
-  using enum Pass::Trait;
-  std::vector<Pass> passes = {
-      {"aimed hang-up", AimHangUp, kIsEarly},
-      {"witness", TryWitness},
-      {"aimed fault", AimFault, kIsEarly},
-      {"time", ShortenTime, kRepeats | kIsInert},
-      {"nodes", RemoveNodes, kWaits},
-      {"calm network", CalmNetwork},
-      {"faults", RemoveFaults, kRepeats},
-      {"operations", RemoveOperations, kRepeats},
-      {"decisions", RemoveDecisions, kRepeats | kWaits},
-      {"delays", RemoveDelays, kRepeats | kWaits},
-      {"longest pause", TryLongestPauses, kForCommands},
-      {"pauses", RemovePauses, kRepeats | kForCommands},
-      {"pause sites", RemovePauseSites, kForCommands},
-      {"single pause", TrySinglePauses, kForCommands},
-      {"retries", RemoveRetries, kIsFinal},
-      {"clients", RemoveClients, kIsFinal},
-      {"draws", LowerDraws, kIsFinal},
-      {"thresholds", FindThresholds, kIsFinal},
-      {"pause lengths", ShortenPauses, kIsFinal | kForCommands},
+  const auto once = [&](const std::vector<Pass>& passes) {
+    for (const Pass& pass : passes) RunPass(pass);
   };
-  const bool is_standalone = HasNode(best_, &NodeTraits::is_standalone);
-  std::erase_if(passes, [&](const Pass& pass) { return is_standalone && (pass.traits & kForCommands) == 0; });
-  for (const Round& round : kRounds) {
-    seeds_ = round.seeds;
-    const auto is_last = [&] { return size_.operations + size_.faults <= round.enough || !HasFreeDecisions(); };
-    // `changes` counts the successful passes, and `seen` has that count from the last time that each pass ran.
-    std::vector<std::optional<size_t>> seen(passes.size());
-    for (size_t changes = 0, i = 0, idle = 0; idle < passes.size(); i = (i + 1) % passes.size(), ++idle) {
-      const int traits = passes[i].traits;
-      const bool waits = (traits & kWaits) != 0 && !is_last();
-      is_repeated_ = seen[i].has_value();
-      const bool is_done = seen[i] == changes || (is_repeated_ && (traits & kRepeats) == 0);
-      if (waits || is_done || (traits & kIsFinal) != 0) continue;
-      if (RunPass(passes[i]) && (traits & kIsInert) == 0) ++changes;
-      seen[i] = changes;
-      idle = 0;
-    }
-    if (is_last()) break;
-    std::erase_if(passes, [](const Pass& pass) { return (pass.traits & kIsEarly) != 0; });
+  const Pass steps = {"steps", RemoveSteps};
+  const Pass calm = {"calm network", CalmNetwork};
+  const bool has_steps = !HasNode(best_, &NodeTraits::is_standalone);
+  if (has_steps) {
+    once({{"aimed hang-up", AimHangUp},
+          {"witness", TryWitness},
+          {"time", ShortenTime},
+          {"aimed fault", AimFault},
+          {"early end", EndEarly}});
+    Repeat({{"classes", RemoveClasses},
+            {"prefix", RemovePrefix},
+            {"suffix", RemoveSuffix},
+            {"gaps", CloseGaps},
+            calm,
+            steps});
+    const auto before = RankOf(best_, size_);
+    once({{"merged faults", MergeFaults},
+          {"nodes", RemoveNodes},
+          {"decisions", RemoveDecisions},
+          {"delays", RemoveDelays}});
+    if (RankOf(best_, size_) < before) Repeat({steps, calm});
   }
-  seeds_ = 1;
-  for (const Pass& pass : passes) {
-    if ((pass.traits & kIsFinal) != 0) RunPass(pass);
+  once({{"longest pause", TryLongestPauses}, {"pauses", RemovePauses}});
+  const size_t pauses = size_.pauses;
+  once({{"pause sites", RemovePauseSites}, {"single pause", TrySinglePauses}});
+  if (size_.pauses < pauses) once({{"pauses", RemovePauses}});
+  if (has_steps) {
+    once({{"simpler faults", SimplifyFaults}, {"retries", RemoveRetries}, {"arguments", LowerArguments},
+          {"thresholds", FindThresholds}, {"overlaps", SeparateFaults}, {"round times", SeparateAndRound},
+          {"clients", RemoveClients}});
   }
+  once({{"pause lengths", ShortenPauses}});
   is_finished_ = !stopped();
+}
+
+// Runs the passes until none makes the run smaller. While the run is large, half the cost of each miss goes to windows.
+// Windows also get a last budget before the search gives up.
+void Shrinker::Repeat(const std::vector<Pass>& passes) {
+  const auto tries_windows = [&](uint64_t budget) {
+    const uint64_t before = wasted_;
+    window_budget += budget;
+    const bool has_hit = StepCountOf(size_) > kSmallEnough && RunPass({"windows", MoveWindows});
+    window_budget = has_hit ? 0 : window_budget - std::min(window_budget, wasted_ - before);
+    return has_hit;
+  };
+  const auto is_readable = [&] { return size_.operations <= kFewOperations && size_.faults <= kFewFaults; };
+  for (size_t i = 0, idle = 0; !stopped();) {
+    RunPass({"time", ShortenTime});
+    const auto rank = RankOf(best_, size_);
+    const uint64_t before = wasted_;
+    RunPass(passes[i]);
+    idle = RankOf(best_, size_) < rank ? 1 : idle + 1;
+    i = (i + 1) % passes.size();
+    const bool is_stuck = idle == passes.size();
+    const uint64_t last_tries = (is_readable() ? 12 : 150) * (kEventsOfStart + trial_.events);
+    if ((is_stuck || (idle > 1 && !is_readable())) && tries_windows(is_stuck ? last_tries : (wasted_ - before) / 2)) {
+      i = idle = 0;
+    } else if (is_stuck) {
+      return;
+    }
+  }
 }
 
 // Returns whether the pass has changed the best run.
@@ -143,9 +183,10 @@ bool Shrinker::RunPass(const Pass& pass) {
   const RunSize before = size_;
   const uint64_t runs = trials_->runs();
   const uint64_t accepted = accepted_;
-  pass.run(*this);
   auto tally = std::ranges::find(tallies_, pass.name, &PassTally::name);
-  if (tally == tallies_.end()) tally = tallies_.insert(tally, {pass.name});
+  is_repeated_ = tally != tallies_.end();
+  if (!is_repeated_) tally = tallies_.insert(tally, {pass.name});
+  pass.run(*this);
   tally->runs += trials_->runs() - runs;
   tally->successes += accepted_ - accepted;
   after_pass(before);
@@ -156,61 +197,79 @@ bool Shrinker::shows_in_main_phase() const {
   const Instant end = trial_.main_start + best_.time_limit;
   if (trial_.witness.operations.empty()) return trial_.witness.shown < end;
   return !failure_.needs_final && std::ranges::none_of(trial_.witness.operations, [&](int64_t position) {
-    return (*trial_.history)[static_cast<size_t>(position)].final;
-  });
-}
-
-// Whether another seed would change the main phase.
-bool Shrinker::HasFreeDecisions() const {
-  std::set<std::string_view> fixed;
-  for (const Decision& each : best_.overrides) {
-    if (each.key == kAnyKey) fixed.insert(each.kind);
-  }
-  return std::ranges::any_of(trial_.decisions, [&](const TakenDecision& taken) {
-    return IsChance(taken.decision) && Instant(taken.decision.at) >= trial_.main_start &&
-           !fixed.contains(taken.decision.kind);
+    const Op& op = (*trial_.history)[static_cast<size_t>(position)];
+    return op.final || op.recovery;
   });
 }
 
 void Shrinker::Accept(RunConfig config, Trial trial) {
-  best_ = std::move(config);
+  tried_ = std::move(config);
   trial_ = std::move(trial);
-  size_ = SizeOf(best_, trial_);
+  best_ = trial_.scripted == nullptr ? tried_ : *trial_.scripted;
+  size_ = SizeOf(tried_, trial_);
   ++accepted_;
   trials_->ReserveTimeFor(trial_.summary);
+  if (HasNode(best_, &NodeTraits::is_standalone)) return;
+  steps_ = StepsOf(best_, trial_);
+  best_ = WithSteps(std::move(best_), trial_, steps_);
+  // Equal candidates on a calm network share their result.
+  const bool is_calm = size_.delays + size_.losses + size_.duplicates == 0;
+  best_.candidate.tape = is_calm ? std::make_shared<DelayTape>() : trial_.tape;
 }
 
-std::optional<size_t> Shrinker::Try(size_t count, Trials::Make make) {
-  std::optional<Trials::Numbered> found = trials_->FirstWith(failure_, count, make);
+bool Shrinker::IsLarger(const RunConfig& config, const Trial& trial) const {
+  const RunSize size = SizeOf(config, trial);
+  if (HasNode(config, &NodeTraits::is_standalone)) return size.pauses > size_.pauses;
+  return RankOf(config, size) > RankOf(tried_, size_) || size.operations > original_size_.operations;
+}
+
+// A candidate that does much more work than the best run is useless, such as a cluster that retries its setup forever.
+RunConfig Shrinker::Bounded(RunConfig candidate) const {
+  if (HasNode(candidate, &NodeTraits::is_standalone)) return candidate;
+  const bool starts_anew = candidate.nodes.size() < best_.nodes.size() && trial_.summary.packets > 0;
+  candidate.candidate.max_events =
+      starts_anew ? trial_.events + kEventsOfStart : std::bit_ceil(2 * trial_.events + 10 * kEventsOfStart);
+  return candidate;
+}
+
+std::optional<size_t> Shrinker::Try(size_t count, Trials::Make make, const MissListener& on_miss) {
+  std::map<size_t, Trial> results;
+  std::optional<size_t> found;
+  const auto receive = [&](size_t number, const Trial& trial) {
+    results[number] = trial;
+    if (failure_.IsIn(trial.summary) && !IsLarger(make(number), trial)) found = number;
+    return found == number;
+  };
+  trials_->RunEach(
+      count, [&](size_t i) { return Bounded(make(i)); }, {.wants_details = true, .only_for = &failure_}, receive);
+  for (const auto& [number, trial] : results) {
+    if (number == found) break;
+    wasted_ += kEventsOfStart + trial.events;
+    if (on_miss) on_miss(number, trial);
+  }
   if (!found.has_value()) return std::nullopt;
-  const bool starts_differently = trial_.is_restored && !found->trial.is_restored;
-  Accept(make(found->number), std::move(found->trial));
-  if (starts_differently) trial_.is_restored = Observe(best_).is_restored;
-  return found->number;
+  const bool starts_differently = trial_.is_restored && !results[*found].is_restored;
+  Accept(Bounded(make(*found)), std::move(results[*found]));
+  if (starts_differently) trial_.is_restored = Observe(tried_).is_restored;
+  return found;
 }
 
-bool Shrinker::Try(const RunConfig& config) {
-  return Try(1, [&](size_t) { return config; }).has_value();
+std::optional<size_t> Shrinker::TryAll(const std::vector<RunConfig>& candidates) {
+  return Try(candidates.size(), [&](size_t i) { return candidates[i]; });
 }
 
-std::optional<size_t> Shrinker::TryWithSeeds(size_t count, Trials::Make make) {
-  const size_t seeds = HasFreeDecisions() ? seeds_ : 1;
-  const uint64_t first_seed = accepted_ * std::rbegin(kRounds)->seeds;
-  const std::optional<size_t> found = Try(count * seeds, [&](size_t i) {
-    return i % seeds == 0 ? make(i / seeds) : WithMainSeed(make(i / seeds), trial_.main_start, first_seed + i % seeds);
-  });
-  return found.has_value() ? std::optional(*found / seeds) : std::nullopt;
-}
-
-void Shrinker::RemoveIndexes(std::vector<double> need, absl::FunctionRef<RunConfig(const Remaining&)> keep) {
+void Shrinker::RemoveIndexes(std::vector<double> need, size_t limit,
+                             absl::FunctionRef<RunConfig(const Remaining&)> keep) {
   // A few items that were needed before are tried one by one, unless they are almost certainly needed.
   for (double& each : need) each = !is_repeated_ || need.size() > kFewItems ? each : each > 0.5 ? 1 : 0.5;
   const auto first_failing = [&](size_t count, const std::function<Remaining(size_t)>& make) {
-    return TryWithSeeds(count, [&](size_t i) { return keep(make(i)); });
+    const std::optional<size_t> found = Try(std::min(count, limit), [&](size_t i) { return keep(make(i)); });
+    limit -= std::min(limit, found.has_value() ? *found + 1 : count);
+    return found;
   };
-  // Without free decisions, a candidate passes because it lacks something, and no later round follows.
-  const bool is_stable = !HasFreeDecisions() && size_.delays + size_.pauses == 0;
-  Minimize(std::move(need), first_failing, kPatience * (is_stable ? std::rbegin(kRounds)->seeds : seeds_));
+  // Without random timing, a candidate passes only because it lacks something, so each miss is informative.
+  const bool is_stable = size_.delays + size_.pauses + size_.switches == 0;
+  Minimize(std::move(need), first_failing, is_stable ? 32 : 8);
 }
 
 }  // namespace gyre

@@ -1,5 +1,5 @@
 // Shrinker: makes a failing run smaller (docs/internals/search.md). Passes propose candidates, and Try accepts the
-// first one that has the same failure. One thread.
+// first one that has the same failure and is not larger. One thread.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +10,7 @@
 #include "absl/status/status.h"
 #include "tools/search/fault_sizes.h"
 #include "tools/search/minimize.h"
+#include "tools/search/steps.h"
 #include "tools/search/trials.h"
 
 namespace gyre {
@@ -28,7 +29,7 @@ struct RunSize {
   size_t switches = 0;
   size_t pauses = 0;
   size_t disk_losses = 0;
-  size_t draws = 0;  // that are not zero
+  size_t hang_ups = 0;
   Duration time;     // of the main phase
 };
 
@@ -47,7 +48,7 @@ class Shrinker {
   absl::Status Begin(const RunSummary* recorded = nullptr, const std::string& test = "");
   // Keeps the best run so far if time runs out. REQUIRES: Begin has succeeded.
   void Shrink();
-  // The best run, with the given run's limits and checks. Candidates skip those that come after the failure.
+  // The best run as it can be stored: with overrides instead of a tape, and with the given run's limits and checks.
   RunConfig Result() const;
 
   const FailureGate& failure() const { return failure_; }
@@ -61,23 +62,33 @@ class Shrinker {
   std::vector<Threshold> thresholds;  // of long outages and clock jumps
 
   // The rest is for passes.
-  const RunConfig& best() const { return best_; }
-  const Trial& trial() const { return trial_; }  // of best()
+  const RunConfig& best() const { return best_; }  // with its own script and tape
+  const Trial& trial() const { return trial_; }
+  const Steps& steps() const { return steps_; }
+  // When the failure shows, and when the given run began its first successful operation. In the main phase's time.
+  Duration shown() const { return NextMillisecond(trial_.witness.shown - trial_.main_start); }
+  Duration ready() const { return ready_; }
   bool stopped() const { return trials_->stopped(); }
   // Makes a run only to learn from it. The trial is empty if there is no result.
   Trial Observe(const RunConfig& config) { return trials_->Once(config).value_or(Trial()); }
   // Whether the failure shows during the main phase, and so needs nothing after that phase.
   bool shows_in_main_phase() const;
 
-  // Accepts the first of `count` candidates that has the failure, and returns its number.
-  std::optional<size_t> Try(size_t count, Trials::Make make);
-  bool Try(const RunConfig& config);
-  // The same for candidates that may shift everything after their change. Later rounds try several seeds of each.
-  std::optional<size_t> TryWithSeeds(size_t count, Trials::Make make);
-  // Minimizes `items`, as in Minimize. `keep` makes the candidate that has only some of them.
+  // The cost of all rejected candidates, in events. It does not depend on the machine or on the number of jobs.
+  uint64_t wasted() const { return wasted_; }
+  uint64_t window_budget = 0;  // MoveWindows may waste this much
+  uint64_t windows = 0;        // that have been drawn
+
+  // Accepts the first of `count` candidates that has the failure and is not larger, and returns its number.
+  // `on_miss` gets each earlier candidate, in order.
+  using MissListener = std::function<void(size_t number, const Trial& trial)>;
+  std::optional<size_t> Try(size_t count, Trials::Make make, const MissListener& on_miss = nullptr);
+  std::optional<size_t> TryAll(const std::vector<RunConfig>& candidates);
+  bool Try(const RunConfig& config) { return TryAll({config}).has_value(); }
+  // Minimizes `items`, as in Minimize, with at most `limit` candidates. `keep` makes the candidate with some of them.
   template <typename Item, typename Keep>
-  void Remove(const std::vector<Item>& items, std::vector<double> need, Keep keep) {
-    RemoveIndexes(std::move(need), [&](const Remaining& remaining) {
+  void Remove(const std::vector<Item>& items, std::vector<double> need, Keep keep, size_t limit = SIZE_MAX) {
+    RemoveIndexes(std::move(need), limit, [&](const Remaining& remaining) {
       std::vector<Item> kept;
       for (const size_t i : remaining) kept.push_back(items[i]);
       return keep(std::move(kept));
@@ -87,21 +98,26 @@ class Shrinker {
  private:
   struct Pass;
   bool RunPass(const Pass& pass);
-  void RemoveIndexes(std::vector<double> need, absl::FunctionRef<RunConfig(const Remaining&)> keep);
-  bool HasFreeDecisions() const;
+  void Repeat(const std::vector<Pass>& passes);
+  void RemoveIndexes(std::vector<double> need, size_t limit, absl::FunctionRef<RunConfig(const Remaining&)> keep);
+  bool IsLarger(const RunConfig& config, const Trial& trial) const;
+  RunConfig Bounded(RunConfig candidate) const;
   void Accept(RunConfig config, Trial trial);
 
   RunConfig best_;
   Trials* const trials_;
   RunConfig given_;
+  RunConfig tried_;  // the candidate that gave `trial_`
   FailureGate failure_;
   Trial trial_;
+  Steps steps_;
+  Duration ready_;
   RunSize original_size_;
   RunSize size_;
   std::vector<PassTally> tallies_;
   uint64_t accepted_ = 0;
-  size_t seeds_ = 1;          // for each candidate of TryWithSeeds
-  bool is_repeated_ = false;  // the current pass has run before in this round
+  uint64_t wasted_ = 0;
+  bool is_repeated_ = false;  // the current pass has run before
   bool is_finished_ = false;
 };
 

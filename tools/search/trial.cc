@@ -8,6 +8,8 @@
 #include "sim/history/history_files.h"
 #include "tools/base/console.h"
 #include "tools/resolve/run_options.h"
+#include "tools/run/run_script.h"
+#include "tools/run/script_json.h"
 #include "tools/run/workload_program.h"
 #include "tools/search/sweep/line_coverage.h"
 #include "tools/trace/recorder.h"
@@ -28,6 +30,7 @@ class DecisionLog {
     surroundings->at_line = [this](const LineVisit& visit, absl::FunctionRef<std::string()>) {
       if (visit.pause > 0) taken_[last_pause_].site = visit.site;
     };
+    surroundings->tape = &tape_;
     if (!keeps_messages) return;
     surroundings->sent = [this](const Message& sent, const Roster& roster) {
       message_.of_client = roster.role(sent.src) == NodeRole::kClient || roster.role(sent.dest) == NodeRole::kClient;
@@ -44,7 +47,10 @@ class DecisionLog {
     return all;
   }
 
+  const DelayTape& tape() const { return tape_; }
+
  private:
+  DelayTape tape_;
   TakenDecision message_;  // the last one that was sent
   size_t last_pause_ = 0;
   std::vector<TakenDecision> taken_;
@@ -73,7 +79,11 @@ Json DetailsOf(const RunConfig& config, const RunResult& result, FailureLocator 
     const RunFinding* finding = FirstProblemOf(result).finding;
     first = {finding == nullptr ? "" : finding->node, {}, witness.shown, first.headline};
   }
+  const Json script = result.script ? WriteScript(WithRecordedScript(config, result)) : Json();
   return Json::ObjectOf({{"decisions", log.ToJson()},
+                         {"tape", ToJson(log.tape())},
+                         {"script", script},
+                         {"main_phase", result.main_phase.ns()},
                          {"history", PrintHistory(result.simulation.history, HistoryFormat::kJsonLines)},
                          {"main_start", result.simulation.main_start.ns()},
                          {"witness", Json::Array{ListOf(witness.operations), witness.shown.ns()}},
@@ -106,6 +116,15 @@ absl::Status ParseDetails(const Json& json, const RunConfig& config, Trial* tria
   trial->witness = {NumbersIn(witness[0]), Instant(witness[1].AsInt())};
   trial->earliest_witness = NumbersIn(*json.Find("earliest_witness"));
   trial->first = {{first[0].AsString(), NumbersIn(first[1]), Instant(first[2].AsInt()), first[3].AsString()}, first[4]};
+  trial->tape = std::make_shared<DelayTape>(TapeFromJson(*json.Find("tape")));
+  if (json.Find("script")->is_null()) return absl::OkStatus();
+  RunResult recorded;
+  recorded.main_phase = Duration(json.Find("main_phase")->AsInt());
+  RunConfig read = config;
+  read.time_limit = recorded.main_phase + Nanoseconds(1);
+  if (absl::Status status = ReadScript(*json.Find("script"), &read); !status.ok()) return status;
+  recorded.script = std::move(read.script);
+  trial->scripted = std::make_shared<RunConfig>(WithRecordedScript(config, recorded));
   return absl::OkStatus();
 }
 
@@ -136,6 +155,7 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   LineReport lines = request.lines == nullptr ? LineReport() : *request.lines;
   surroundings.line_report = &lines;
   surroundings.needs_manifest = false;
+  surroundings.records_script = request.wants_script;
   surroundings.command = ShellCommand(config);
   CHECK(!request.report || !request.wants_details);
   DecisionLog log;
@@ -158,12 +178,15 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   Json::Array objects;
   for (const Anomaly& anomaly : result->anomalies) objects.push_back(ObjectOf(anomaly));
   const RunSummary summary = Summarize(config, *result);
+  const auto is_unknown = [](const Op& op) { return op.type == OpType::kInfo && op.process != kNemesis; };
   const bool has_details = request.wants_details && (request.only_for == nullptr || request.only_for->IsIn(summary));
   return Json::ObjectOf({{"result", ToJson(summary)},
                          {"at_end", summary.at_end},
                          {"in_recovery", summary.in_recovery},
                          {"failed_tests", ToJson(summary.failed_tests)},
                          {"is_restored", result->is_restored},
+                         {"events", result->simulation.events},
+                         {"has_unknown_outcome", std::ranges::any_of(result->simulation.history.ops(), is_unknown)},
                          {"objects", std::move(objects)},
                          {"lines", request.lines == nullptr ? Json() : NewLines(*request.lines, lines)},
                          {"report", request.report ? request.report(recorder.Take()) : std::move(report)},
@@ -184,6 +207,8 @@ absl::StatusOr<Trial> ParseTrial(const std::string& reply, const RunConfig& conf
   trial.summary.in_recovery = json->Find("in_recovery")->AsBool();
   trial.summary.failed_tests = FailedTestsFromJson(*json->Find("failed_tests"));
   trial.is_restored = json->Find("is_restored")->AsBool();
+  trial.events = json->Find("events")->AsUint();
+  trial.has_unknown_outcome = json->Find("has_unknown_outcome")->AsBool();
   trial.objects = json->Find("objects")->AsArray();
   trial.report = json->Take("report");
   if (!json->Find("lines")->is_null()) MergeLines(*json->Find("lines"), lines);

@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/host/source/line_report.h"
+#include "tools/run/delay_tape.h"
 #include "tools/run/run.h"
 #include "tools/search/failure_gate.h"
 #include "tools/trace/operation.h"
@@ -62,11 +63,15 @@ struct Trial {
   Json::Array objects;  // of all anomalies, as FirstFailure::object
   Json report;          // of TrialRequest::report
   bool is_restored = false;
+  uint64_t events = 0;
+  bool has_unknown_outcome = false;
   // The rest is set only if the request asked for details.
   bool has_details = false;
   std::shared_ptr<const History> history;
   std::vector<TakenDecision> decisions;  // in order
   Instant main_start;
+  std::shared_ptr<const DelayTape> tape;
+  std::shared_ptr<const RunConfig> scripted;  // as from WithRecordedScript, if the request asked for it
   Witness witness;
   std::vector<int64_t> earliest_witness;  // the positions that the witness of the earliest anomaly names
   FirstFailure first;                     // needs a locator
@@ -79,6 +84,7 @@ using TrialRunner = std::function<absl::StatusOr<RunResult>(size_t number, const
 // The results that a search wants from a run. All pointers are borrowed.
 struct TrialRequest {
   bool wants_details = false;
+  bool wants_script = false;
   const FailureGate* only_for = nullptr;  // details of other runs are not wanted
   FailureLocator locate = nullptr;
   Describer describe = nullptr;                          // gives the summary its `text` and `leak`

@@ -9,6 +9,7 @@
 #include "tools/base/interrupt.h"
 #include "tools/run/cores.h"
 #include "tools/run/saved_start.h"
+#include "tools/run/service_setup.h"
 #include "tools/run/workload_program.h"
 
 namespace gyre {
@@ -32,6 +33,9 @@ std::string CacheKeyOf(RunConfig config) {
   for (const auto& [key, value] : overrides) {
     digest.Add(Concat(std::get<0>(key), std::get<1>(key), " ", std::get<2>(key), " ", value));
   }
+  const CandidateSettings& candidate = config.candidate;
+  digest.Add(Concat(candidate.max_events, candidate.skips_recovery_check ? "-" : "+",
+                    candidate.tape ? ToJson(*candidate.tape).Dump() : ""));
   return digest.Get().Hex();
 }
 
@@ -90,8 +94,8 @@ bool Trials::IsConfirmedBy(const RunSummary& rerun) const {
 }
 
 // `generate` and `step` must keep no state, but a check may. So a program with a check serves only one run.
-std::unique_ptr<WorkloadProgram> Trials::TakeProgram(const RunConfig& config) {
-  if (!shares_programs_ || !HasNode(config, &NodeTraits::defines_operations)) return nullptr;
+std::unique_ptr<WorkloadProgram> Trials::TakeProgram(const RunConfig& config, const TrialRequest& request) {
+  if (!shares_programs_ || request.wants_script || !HasNode(config, &NodeTraits::defines_operations)) return nullptr;
   if (idle_programs_.empty()) {
     absl::StatusOr<std::unique_ptr<WorkloadProgram>> started = StartWorkloadProgram(config);
     if (!started.ok()) return nullptr;  // the run reports the error
@@ -151,7 +155,8 @@ void Trials::RunEach(size_t count, Make make, const TrialRequest& request, Recei
         deliver(next++, known);
         continue;
       }
-      job.program = TakeProgram(job.config);
+      if (job.config.pack.empty()) RunSetups(job.config).IgnoreError();  // once for all workers
+      job.program = TakeProgram(job.config, request);
       open.emplace(next, std::move(job));
       failure_.Update(pool.Start(next++));
       continue;
@@ -172,7 +177,7 @@ bool Trials::SaveStart(const RunConfig& config, const TrialRequest& request) {
   const Clock::time_point begun = Clock::now();
   start_ = nullptr;
   std::shared_ptr<SavedStart> start = std::make_shared<SavedStart>();
-  Job job = {config, CacheKeyOf(config), TakeProgram(config)};
+  Job job = {config, CacheKeyOf(config), TakeProgram(config, request)};
   const uint64_t runs = runs_ + (cache_.contains(job.key) ? 0 : 1);  // the count must not depend on snapshots
   RunSurroundings surroundings;
   surroundings.save_start = start.get();
@@ -217,8 +222,9 @@ void Trials::ShareUncheckedStart(const RunConfig& config) {
   if (ProbeSnapshots() == 0 && SaveStart(config, {.describe = describe, .lines = lines})) has_shared_ = true;
 }
 
-absl::StatusOr<Trial> Trials::RunOne(const RunConfig& config, FailureLocator locate, bool is_required) {
-  const TrialRequest request = {.wants_details = true, .locate = locate, .describe = describe};
+absl::StatusOr<Trial> Trials::RunOne(const RunConfig& config, TrialRequest request, bool is_required) {
+  request.wants_details = true;
+  request.describe = describe;
   RunSurroundings restoring;
   restoring.saved_start = start_.get();
   if (saves_starts_ && !stopped() && !FitsSavedStart(config, restoring)) {
@@ -238,11 +244,15 @@ absl::StatusOr<Trial> Trials::RunOne(const RunConfig& config, FailureLocator loc
 }
 
 absl::StatusOr<Trial> Trials::Once(const RunConfig& config, FailureLocator locate) {
-  return RunOne(config, locate, false);
+  return RunOne(config, {.locate = locate}, false);
 }
 
 absl::StatusOr<Trial> Trials::Required(const RunConfig& config, FailureLocator locate) {
-  return RunOne(config, locate, true);
+  return RunOne(config, {.locate = locate}, true);
+}
+
+absl::StatusOr<Trial> Trials::RequiredWithScript(const RunConfig& config) {
+  return RunOne(config, {.wants_script = true}, true);
 }
 
 std::optional<size_t> Trials::First(size_t count, Make make, absl::FunctionRef<bool(const Trial& trial)> wanted) {

@@ -64,6 +64,8 @@ class Trials {
   absl::StatusOr<Trial> Once(const RunConfig& config, FailureLocator locate = nullptr);
   // The same for a run without which the search has no result. It ignores the deadline.
   absl::StatusOr<Trial> Required(const RunConfig& config, FailureLocator locate = nullptr);
+  // The same, and the trial has the run's script.
+  absl::StatusOr<Trial> RequiredWithScript(const RunConfig& config);
   // The first of `count` candidates that `wanted` accepts.
   std::optional<size_t> First(size_t count, Make make, absl::FunctionRef<bool(const Trial& trial)> wanted);
   // The first candidate that has the failure, with its details.
@@ -95,10 +97,10 @@ class Trials {
 
  private:
   struct Job;
-  absl::StatusOr<Trial> RunOne(const RunConfig& config, FailureLocator locate, bool is_required);
+  absl::StatusOr<Trial> RunOne(const RunConfig& config, TrialRequest request, bool is_required);
   const Trial* Cached(const std::string& key, const TrialRequest& request) const;
   const Trial* Finish(Job job, const WorkerPool::Ended& ended);
-  std::unique_ptr<WorkloadProgram> TakeProgram(const RunConfig& config);
+  std::unique_ptr<WorkloadProgram> TakeProgram(const RunConfig& config, const TrialRequest& request);
   bool SaveStart(const RunConfig& config, const TrialRequest& request);
   void CheckStart(const RunConfig& config, const TrialRequest& request);
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "sim/loop/director.h"
+#include "tools/search/node_map.h"
 #include "tools/variants/cues.h"
-#include "tools/variants/node_map.h"
 #include "tools/variants/variant.h"
 
 namespace gyre {

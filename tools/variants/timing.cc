@@ -8,8 +8,8 @@
 #include "sim/faults/active_faults.h"
 #include "sim/faults/fault_names.h"
 #include "tools/search/changes.h"
+#include "tools/search/node_map.h"
 #include "tools/variants/cues.h"
-#include "tools/variants/node_map.h"
 
 namespace gyre {
 namespace {

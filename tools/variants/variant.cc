@@ -9,7 +9,7 @@
 
 #include "sim/loop/disturbance.h"
 #include "tools/search/changes.h"
-#include "tools/variants/node_map.h"
+#include "tools/search/node_map.h"
 #include "tools/variants/timing.h"
 
 namespace gyre {

@@ -7,10 +7,13 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstring>
+#include <filesystem>
 #include <vector>
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/scoped_fd.h"
 
 namespace gyre {
 namespace {
@@ -47,9 +50,63 @@ int CopyTree(NodeState& node, const std::string& from, const std::string& to) {
   return 0;
 }
 
+struct ArchiveHeader {
+  size_t mode;
+  size_t path_bytes;
+  size_t content_bytes;
+};
+
+void AddToArchive(const std::string& root, const std::string& below, std::string* archive) {
+  std::vector<std::string> names = ListDirectory(root + below).value_or(std::vector<std::string>());
+  std::ranges::sort(names);
+  for (const std::string& name : names) {
+    const std::string path = Concat(below, "/", name);
+    struct stat status = {};
+    if (lstat((root + path).c_str(), &status) != 0) continue;
+    std::error_code ignored;
+    const std::string content = S_ISREG(status.st_mode) ? ReadFile(root + path).value_or("")
+                                                        : std::filesystem::read_symlink(root + path, ignored).string();
+    const ArchiveHeader header = {status.st_mode, path.size(), content.size()};
+    archive->append(reinterpret_cast<const char*>(&header), sizeof header).append(path).append(content);
+    if (S_ISDIR(status.st_mode)) AddToArchive(root, path, archive);
+  }
+}
+
+// Sets errno if it fails. Sockets and pipes are left out.
+bool Create(const std::string& path, mode_t mode, std::string_view content) {
+  if (S_ISLNK(mode)) return symlink(std::string(content).c_str(), path.c_str()) == 0;
+  if (S_ISDIR(mode)) return mkdir(path.c_str(), S_IRWXU) == 0 && chmod(path.c_str(), (mode & 0777) | S_IRWXU) == 0;
+  if (!S_ISREG(mode)) return true;
+  const ScopedFd file(open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  while (file.valid() && !content.empty()) {
+    const ssize_t written = write(file.get(), content.data(), content.size());
+    if (written < 0 && errno != EINTR) return false;
+    content.remove_prefix(static_cast<size_t>(std::max<ssize_t>(written, 0)));
+  }
+  return file.valid() && fchmod(file.get(), mode & 0777) == 0;
+}
+
+absl::Status Extract(std::string_view archive, const std::string& directory) {
+  for (ArchiveHeader header = {}; !archive.empty(); archive.remove_prefix(header.content_bytes)) {
+    std::memcpy(&header, archive.data(), sizeof header);
+    const std::string path(archive.substr(sizeof header, header.path_bytes));
+    archive.remove_prefix(sizeof header + header.path_bytes);
+    if (Create(directory + path, static_cast<mode_t>(header.mode), archive.substr(0, header.content_bytes))) continue;
+    return absl::FailedPreconditionError(Concat("--setup: ", FileError("copy", path.substr(1), errno).message(), "."));
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
+std::string ArchiveOf(const std::string& directory) {
+  std::string archive;
+  AddToArchive(directory, "", &archive);
+  return archive;
+}
+
 absl::Status CopyGivenFiles(NodeState& node, const std::string& directory) {
+  if (node.spec->first_files != nullptr) return Extract(*node.spec->first_files, directory);
   for (const std::string& path : node.spec->files) {
     const std::string copy = Concat(directory, "/", path.substr(path.rfind('/') + 1));
     // A command runs in the user's directory, which often has the original.

@@ -13,4 +13,8 @@ namespace gyre {
 // a run.
 absl::Status CopyGivenFiles(NodeState& node, const std::string& directory);
 
+// The files, directories and symbolic links below `directory`, with their modes, for NodeSpec::first_files. An archive
+// only lives in memory, so its format may change.
+std::string ArchiveOf(const std::string& directory);
+
 }  // namespace gyre

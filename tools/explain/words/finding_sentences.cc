@@ -180,6 +180,10 @@ constexpr Sentence kSentences[] = {
     {"test-never-passes", Lead::kNone,
      "the test passed before the faults, but [still fails] {seconds} s after they ended: {error}\n"
      "Its last passing run began at {served_ns}. The last fault ended at {healed_ns}." RECOVERY_LIMIT},
+    {"client-never-recovers", Lead::kNone,
+     "Client {client} [did not recover] from the faults: its operations still fail {seconds} s after they ended.\n"
+     "Other clients work. All {attempts} attempts of this client after the run failed, the last with: {error}\n"
+     "The last fault ended at {healed_ns}." RECOVERY_LIMIT},
     {"crash-loop", Lead::kName,
      "[still exits after each restart] {seconds} s after the faults ended.\n"
      "The last fault ended at {healed_ns}." RECOVERY_LIMIT},

@@ -12,6 +12,7 @@
 #include "sim/faults/some_nodes.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/standard_faults.h"
 
 namespace gyre {
@@ -58,11 +59,13 @@ std::string Decimal(int64_t value, int64_t scale) {
   return FormatDecimal(Ratio{static_cast<uint64_t>(value), static_cast<uint64_t>(scale)});
 }
 
-// An interval belongs to a timetable. Compose stacks, upgrades and --fault-targets minority keep their episodes.
+// An interval belongs to a timetable. Stacks, upgrades and --fault-targets minority keep their episodes.
 bool MayVary(std::string_view name, const RunConfig& config, const std::vector<std::string>& given,
              const std::vector<OptionRange>& ranges) {
   const std::vector<std::string>& targets = config.nemesis.targets;
   const bool is_fixed = std::count(given.begin(), given.end(), "nemesis-schedule") > 0 || HasContainers(config.nodes) ||
+                        HasServices(config.nodes) ||
+                        (HasSeveralServices(config) && config.nemesis_schedule == kEpisodes) ||
                         std::count(targets.begin(), targets.end(), kMinority) > 0 || !config.old_nodes.empty();
   if (name == "crash-at") return HasTcpClients(config);  // real servers, which keep files
   if (name == "kv-load") return config.workload == "lin-kv";
@@ -143,7 +146,12 @@ std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, D
   std::vector<std::string> words;
   for (const OptionChoice& choice : choices) {
     Draw draw(seeds.For(choice.name), "vary", Key(choice.name).hash());
-    const std::string& value = choice.values[draw.Below(choice.values.size())];
+    // The plan of outages counts on episodes in each odd seed (sim/faults/outage_plan.h).
+    const size_t half = choice.values.size() / 2;
+    const size_t index = choice.name != "nemesis-schedule" ? draw.Below(choice.values.size())
+                         : seeds.own % 2 == 1              ? 0
+                                                           : half + draw.Below(half);
+    const std::string& value = choice.values[index];
     if (value != "-") words.insert(words.end(), {Concat("--", choice.name), value});
   }
   const auto has = [&](std::string_view word) { return std::ranges::count(words, word) > 0; };

@@ -112,6 +112,8 @@ public final class Gyre {
         protected S initial;
         /** Whether step gets the field "time", for elapsed. */
         protected boolean timed;
+        /** Whether a client lives through an unknown outcome. Set it to test a library that reconnects. */
+        protected boolean keepClients;
         /** Operations to invoke on each node after the system has recovered. */
         protected List<Op> finalOps = List.of();
         /** The name of a built-in checker. */
@@ -305,7 +307,7 @@ public final class Gyre {
         for (String name : List.of("setup", "connect", "closeClient")) overrides(workload, name);
         return object("version", 1, "methods", methods, "initial", workload.initial, "timed", workload.timed,
                 "final", workload.finalOps, "checker", workload.checker, "checker_options", workload.checkerOptions,
-                "nodes", workload.nodes);
+                "nodes", workload.nodes, "keep_clients", workload.keepClients);
     }
 
     private static Op violationIn(Workload<?> workload, List<Op> history) {
@@ -407,7 +409,7 @@ public final class Gyre {
         }
     }
 
-    /** Ends after an unknown outcome, since gyre then replaces the client. An empty message says that it did so. */
+    /** Ends after an unknown outcome, if gyre then replaces the client. An empty message says that it did so. */
     private static void runClient(Workload<?> workload, BlockingQueue<Op> requests) throws Exception {
         boolean isConnected = false;
         for (Op message = requests.take(); !message.isEmpty(); message = requests.take()) {
@@ -422,7 +424,7 @@ public final class Gyre {
                 response = failureOf(error, workload, isConnected);
             }
             reply(message, response);
-            if (response.get("outcome").equals("unknown")) break;
+            if (response.get("outcome").equals("unknown") && !body.containsKey("keep")) break;
         }
         try {
             if (isConnected) workload.closeClient();

@@ -49,6 +49,8 @@ export declare class Workload<Op extends { f: string } = { f: string; [name: str
   initial: State;
   /** Whether `step` gets `op.time`, for `elapsed`. */
   timed: boolean;
+  /** Whether a client lives through an unknown outcome. Set it to test a library that reconnects. */
+  keepClients: boolean;
   /** Operations to invoke on each node after the system has recovered. */
   final: readonly Op[];
   /** The name of a built-in checker. */

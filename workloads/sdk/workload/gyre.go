@@ -64,6 +64,9 @@ type Workload[S any] struct {
 	Step    func(state S, op Op) (next S, expected any)
 	Timed   bool // Whether Step gets op["time"], for Elapsed.
 
+	// Whether a client lives through an unknown outcome. Set it to test a library that reconnects.
+	KeepClients bool
+
 	Check      func(history []Op) *Violation
 	Final      []Op // Operations to invoke on each node after the system has recovered.
 	CheckFinal func(history []Op, final Op) *Violation
@@ -349,7 +352,7 @@ func (w Workload[S]) describe() Op {
 		}
 	}
 	return Op{"version": 1, "methods": methods, "initial": w.Initial, "timed": w.Timed, "final": w.Final,
-		"checker": w.Checker, "checker_options": w.CheckerOptions, "nodes": w.Nodes}
+		"checker": w.Checker, "checker_options": w.CheckerOptions, "nodes": w.Nodes, "keep_clients": w.KeepClients}
 }
 
 func (w Workload[S]) violationIn(history []Op) *Violation {
@@ -407,6 +410,7 @@ type driverMessage struct {
 	Body      struct {
 		Type, Node string
 		Replaces   string // A client that gets no more requests.
+		Keep       bool   // The client lives through an unknown outcome.
 		Op         Op
 		MsgID      int      `json:"msg_id"`
 		NodeIDs    []string `json:"node_ids"`
@@ -438,7 +442,7 @@ func isUnreachable(err error) bool {
 	return errors.Is(err, ErrUnavailable) || errors.As(err, &errno) || (errors.As(err, &timeout) && timeout.Timeout())
 }
 
-// Ends after an unknown outcome, since gyre then replaces the client.
+// Ends after an unknown outcome, if gyre then replaces the client.
 func (w Workload[S]) runClient(requests <-chan driverMessage) {
 	invoke := w.Invoke
 	for message := range requests {
@@ -464,6 +468,9 @@ func (w Workload[S]) runClient(requests <-chan driverMessage) {
 		}
 		if !isDefinite {
 			message.reply(Op{"outcome": "unknown", "error": gyreErrorText(err)})
+			if message.Body.Keep {
+				continue
+			}
 			return
 		}
 		message.reply(Op{"outcome": "fail", "error": gyreErrorText(err), "unreachable": isUnreachable(err)})
@@ -487,7 +494,11 @@ func (w Workload[S]) serveDriver() {
 			delete(clients, message.Body.Replaces)
 		}
 		if clients[message.Src] == nil {
-			clients[message.Src] = make(chan driverMessage, 1)
+			backlog := 1
+			if message.Body.Keep {
+				backlog = 4096 // Requests wait behind an operation that has outlasted gyre's timeout.
+			}
+			clients[message.Src] = make(chan driverMessage, backlog)
 			go w.runClient(clients[message.Src])
 		}
 		clients[message.Src] <- message

@@ -99,6 +99,7 @@ class Draw {
 class Workload {
   initial = null; // The model's first state, for each key.
   timed = false; // Whether step gets op.time, for elapsed.
+  keepClients = false; // Whether a client lives through an unknown outcome, to test a library that reconnects.
   final = []; // Operations to invoke on each node after the system has recovered.
   checker = null; // The name of a built-in checker.
   checkerOptions = null;
@@ -165,9 +166,10 @@ function serveModel(workload) {
   const handlers = {
     describe() {
       checkNames(workload);
-      const { initial, timed, final, checker, checkerOptions, nodes } = workload;
+      const { initial, timed, final, checker, checkerOptions, nodes, keepClients } = workload;
       const methods = Object.keys(names).filter((name) => workload[name]).map((name) => names[name]);
-      return { workload: { version: 1, methods, initial, timed, final, checker, checker_options: checkerOptions, nodes } };
+      const renamed = { checker_options: checkerOptions, keep_clients: keepClients };
+      return { workload: { version: 1, methods, initial, timed, final, checker, nodes, ...renamed } };
     },
     generate: ({ index }) => ({ op: workload.generate(new Draw(index)) ?? null }),
     step({ state, op }) {
@@ -228,7 +230,8 @@ function serveDriver(WorkloadClass) {
   const running = new Map(); // The promise of each client's last operation.
   let nodes = [];
   const instance = () => Object.assign(new WorkloadClass(), { nodes });
-  async function invoke(client, { node, op }) {
+  async function invoke(client, { node, op, keep }) {
+    if (keep) await running.get(client); // The last operation may have outlasted gyre's timeout.
     try {
       if (!clients.has(client)) {
         const connecting = instance();
@@ -262,7 +265,7 @@ function serveDriver(WorkloadClass) {
     running.set(src, body.type === 'init' ? setUp(instance()) : invoke(src, body));
     const fields = await running.get(src);
     console.log(encode({ src: dest, dest: src, body: { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...fields } }));
-    if (fields?.outcome === 'unknown') await retire(src);
+    if (fields?.outcome === 'unknown' && !body.keep) await retire(src);
   }
   readline.createInterface({ input: process.stdin }).on('line', (line) => answer(JSON.parse(line)).catch(exitWith));
 }

@@ -37,7 +37,7 @@ else:
 
 ANY = object()  # As the expected result of `step`: every result is allowed.
 _METHODS = ("generate", "invoke", "step", "check", "check_final")
-_FIELDS = ("timed", "final", "checker", "checker_options", "nodes")
+_FIELDS = ("timed", "final", "checker", "checker_options", "nodes", "keep_clients")
 _NAMES = (*_METHODS, *_FIELDS, "close_client", "connect", "definite", "initial", "setup")
 
 
@@ -94,6 +94,7 @@ class Workload:
     checker_options: dict[str, Any] | None = None
     nodes: Sequence[str] = ()  # The nodes that clients use. Inside the simulation, gyre fills it in if it is empty.
     definite: tuple[type[BaseException], ...] = ()  # Exceptions of `invoke`, or their causes, that count as Fail.
+    keep_clients = False  # Whether a client lives through an unknown outcome. Set it to test a library that reconnects.
     _ask: Ask
 
     def choose(self, options: Sequence[Any]) -> Any:
@@ -422,10 +423,9 @@ class _Driver:
                     time.sleep(0.1)
 
     def run_client(self, requests: queue.SimpleQueue[dict[str, Any] | None]) -> None:
-        """Ends after an unknown outcome, since gyre then replaces the client. None says that gyre did so after a timeout."""
+        """Ends after an unknown outcome, if gyre then replaces the client. None says that gyre did so after a timeout."""
         workload = None
-        outcome = "ok"
-        while outcome != "unknown" and (message := requests.get()):
+        while message := requests.get():
             node, op = message["body"]["node"], message["body"]["op"]
             try:
                 if workload is None:
@@ -441,6 +441,8 @@ class _Driver:
                 outcome = "fail" if any(isinstance(cause, definite) for cause in _causes(error)) else "unknown"
                 body = {"error": _summary(error), "unreachable": workload is None or _is_unreachable(error)}
             self.reply(message, {"type": "invoke_ok", "outcome": outcome, **body})
+            if outcome == "unknown" and "keep" not in message["body"]:
+                break
         try:
             if workload is not None and hasattr(workload, "close_client"):
                 self.result_of(workload.close_client())

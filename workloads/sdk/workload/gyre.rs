@@ -156,6 +156,11 @@ impl Workload {
         Self { step: Some(Box::new(step)), ..self.with("initial", initial) }
     }
 
+    /// Lets a client live through an unknown outcome, to test a library that reconnects.
+    pub fn keep_clients(self) -> Self {
+        self.with("keep_clients", true)
+    }
+
     /// Gives `step` the field `op["time"]`, for [`elapsed`].
     pub fn timed(self) -> Self {
         self.with("timed", true)
@@ -266,7 +271,7 @@ impl Workload {
         object! {"outcome": outcome, "error": error.to_string(), "unreachable": is_unreachable}
     }
 
-    /// Ends after an unknown outcome, since gyre then replaces the client.
+    /// Ends after an unknown outcome, if gyre then replaces the client.
     fn run_client(&self, requests: mpsc::Receiver<Json>) {
         let connect = self.connect.as_ref().expect("the workload has invoke or connect");
         let mut client = None;
@@ -280,7 +285,7 @@ impl Workload {
             };
             let is_unknown = response["outcome"] == "unknown";
             reply(&message, response);
-            if is_unknown {
+            if is_unknown && matches!(message["body"]["keep"], Json::Null) {
                 break;
             }
         }

@@ -1,5 +1,5 @@
 // A variant must stay within the faults that the user's sweep could have drawn. Otherwise a correct program might fail.
-#include "tools/variants/node_map.h"
+#include "tools/search/node_map.h"
 
 #include <algorithm>
 #include <utility>
@@ -59,7 +59,7 @@ bool NodeMap::AreInterchangeable(const std::string& a, const std::string& b) con
     return node != nullptr && node->traits.is_server &&
            (!node->container.has_value() || node->container->test_commands.empty());
   };
-  if (!is_plain_server(first) || !is_plain_server(second) || !AreReplicas(*first, *second)) return false;
+  if (!is_plain_server(first) || !is_plain_server(second) || !AreReplicas(config_, *first, *second)) return false;
   if (!first->container.has_value() && ProgramOf(config_, *first) != ProgramOf(config_, *second)) return false;
   const auto has_both_or_neither = [&](const std::vector<std::string>& names, const char* ending = "") {
     return std::ranges::count(names, a + ending) == std::ranges::count(names, b + ending);

@@ -1,0 +1,30 @@
+#include "sim/net/connection_cuts.h"
+
+#include <algorithm>
+
+namespace gyre {
+
+void ConnectionCuts::Set(uint32_t node, std::vector<int64_t> messages) {
+  plans_.erase(node);
+  if (!messages.empty()) plans_.emplace(node, Plan{std::move(messages)});
+}
+
+bool ConnectionCuts::OnSend(const Packet& packet) {
+  if (plans_.empty() || packet.kind == Packet::Kind::kDatagram) return true;
+  if (std::ranges::count(due_, packet.connection, &Packet::connection) > 0) return false;
+  for (auto& [node, plan] : plans_) {
+    if (node != packet.src && node != packet.dest) continue;
+    if (packet.kind == Packet::Kind::kAccept) {
+      const size_t number = plan.connections[node == packet.src ? packet.dest : packet.src]++;
+      if (number < plan.messages.size()) plan.left[packet.connection] = plan.messages[number];
+    }
+    const auto left = plan.left.find(packet.connection);
+    if (left == plan.left.end() || packet.bytes.empty() || --left->second > 0) break;
+    plan.left.erase(left);
+    due_.push_back(AnswerTo(AnswerTo(packet, Packet::Kind::kReset), Packet::Kind::kReset));
+    break;
+  }
+  return true;
+}
+
+}  // namespace gyre

@@ -10,6 +10,7 @@ from __future__ import annotations
 import argparse
 import json
 import os
+import re
 import resource
 import shlex
 import shutil
@@ -46,7 +47,7 @@ BUGS = [
     Bug("redis", f"{adapter('lin-kv', 'redis.py')} {QUORUM}"),
     Bug("zookeeper", f"{adapter('lin-kv', 'zookeeper.py')} {QUORUM}"),
     *(Bug(f"web/{bug}", WEB, cluster="web", planted=bug) for bug in ("no-reconnect", "no-requeue")),
-    *(Bug(f"new/{name}", "default --nemesis standard", sources=f"failures/{name}") for name in ("garage", "litestream", "valkey")),
+    *(Bug(f"new/{name}", "default --nemesis standard", sources=f"../../workloads/examples/{name}") for name in ("garage", "litestream", "valkey")),
     Bug("celery", f"{STACK} --client test --repeat-client", True, "celery"),
     Bug("leveldb", f"{adapter('g-set', 'leveldb.py')} --node-count 1 --nemesis kill,disk --disk-faults full", True),
     Bug("zookeeper-snapshot", f"{adapter('lin-kv', 'zookeeper.py')} --node-count 3 --nemesis power", True),
@@ -80,7 +81,7 @@ def cpu_seconds() -> float:
 
 def prepare(gyre: str, bug: Bug, scratch: Path) -> Path:
     """Returns the directory to run in. The images of a cluster are built once."""
-    project = scratch / (bug.cluster or bug.sources or "nodes")
+    project = scratch / (bug.cluster or Path(bug.sources).name or "nodes")
     if not project.exists() and bug.sources:
         shutil.copytree(ROOT / "tests/bench" / bug.sources, project)
     if not project.exists() and bug.cluster:
@@ -128,6 +129,7 @@ def main() -> None:
     parser.add_argument("--directory", help="keeps projects and failed runs (default: a temporary directory)")
     parser.add_argument("--seeds-per-start", type=int, default=1, metavar="N", help="share starts (default: 1)")
     parser.add_argument("--first-seed", type=int, default=1, metavar="N", help="for another trial (default: 1)")
+    parser.add_argument("--standard", action="store_true", help="use the standard faults instead of those chosen for each bug")
     args = parser.parse_intermixed_args()
     gyre = os.path.abspath(args.gyre)
     with tempfile.TemporaryDirectory() as temporary:
@@ -135,6 +137,8 @@ def main() -> None:
         scratch.mkdir(exist_ok=True)
         for bug in BUGS + rare_bugs():
             if bug.is_held_out == args.held_out and (not args.bugs or {bug.name, bug.name.split("/")[0]} & set(args.bugs)):
+                if args.standard:
+                    bug = bug._replace(options=re.sub(r"--nemesis \S+", "--nemesis standard", bug.options))
                 result = measure(gyre, bug, prepare(gyre, bug, scratch), args.budget, shlex.split(args.options),
                                  args.seeds_per_start, args.first_seed)
                 print(f"{bug.name:27} {result}", flush=True)

@@ -58,7 +58,7 @@ FAILURES = [
     Failure("sample", "test --seed s{seed} --nemesis kill", "$GYRE new python workload"),
     Failure("lease", "test --seed s{seed} -w lin-kv --bin ./lease.py --node-count 3 --env BUG=no-expiry "
             "--nemesis kill,partition,pause,clock", "cp $ROOT/tests/bench/leases/*.py ."),
-    Failure("garage", "test --seed s{seed}", system("garage")),
+    Failure("garage", "test --seed s{seed} --nemesis reset --time-limit 5", system("garage")),
     Failure("litestream", "test --seed s{seed}", system("litestream")),
     Failure("valkey", "test --seed s{seed}", system("valkey")),
     Failure("bullmq", "test --seed s{seed}", system("bullmq-watchdog")),

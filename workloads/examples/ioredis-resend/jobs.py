@@ -1,0 +1,1 @@
+../bullmq-watchdog/jobs.py

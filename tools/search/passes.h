@@ -19,7 +19,6 @@ void RemoveClasses(Shrinker& shrinker);
 void RemoveSuffix(Shrinker& shrinker);
 void RemovePrefix(Shrinker& shrinker);
 void RemoveSteps(Shrinker& shrinker);
-void RemoveRetries(Shrinker& shrinker);
 // A bold guess, which ends at `limit`. If the witness ends with a read, every node gets that read again afterwards.
 RunConfig GuessOf(const Shrinker& shrinker, Steps steps, Duration limit);
 

@@ -146,19 +146,4 @@ void RemoveSteps(Shrinker& shrinker) {
   shrinker.has_minimal_faults = !shrinker.stopped() && shrinker.steps().size() <= kFewItems;
 }
 
-// A final operation that fails is retried, and the retry exists only after that failure. So the first attempt is tried
-// at each node instead.
-void RemoveRetries(Shrinker& shrinker) {
-  Steps all = shrinker.steps();
-  const auto retry = std::ranges::find_if(all, [](const RunStep& op) { return op.is_final && op.is_witness; });
-  const auto first =
-      std::ranges::find_if(all, [](const RunStep& op) { return op.is_final && op.outcome != OpType::kOk; });
-  if (retry == all.end() || first >= retry) return;
-  all.erase(retry);
-  shrinker.Try(AskedNodes(shrinker.best()).size(), [&](size_t i) {
-    first->client = static_cast<uint32_t>(i);
-    return WithSteps(shrinker.best(), shrinker.trial(), all);
-  });
-}
-
 }  // namespace gyre

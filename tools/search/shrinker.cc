@@ -141,7 +141,7 @@ void Shrinker::Shrink() {
   once({{"pause sites", RemovePauseSites}, {"single pause", TrySinglePauses}});
   if (size_.pauses < pauses) once({{"pauses", RemovePauses}});
   if (has_steps) {
-    once({{"simpler faults", SimplifyFaults}, {"retries", RemoveRetries}, {"arguments", LowerArguments},
+    once({{"simpler faults", SimplifyFaults}, {"arguments", LowerArguments},
           {"thresholds", FindThresholds}, {"overlaps", SeparateFaults}, {"round times", SeparateAndRound},
           {"clients", RemoveClients}});
   }

@@ -58,7 +58,7 @@ class ResultLinker {
       const size_t before = op->follows.size();
       const Json& earlier = derived.answers[position];
       std::vector<Json::Array> paths = LeavesOf(earlier);
-      // Of a large result, only the values that an argument resembles are worth a call each.
+      // Each value costs a call, so a large result contributes only the values that resemble an argument.
       const bool is_large = paths.size() > kMaxLeaves;
       std::erase_if(paths, [&](const Json::Array& path) {
         const bool is_kept = has_arguments() ? path[0] != Json("f") : path[0] == Json("result");

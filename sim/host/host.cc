@@ -224,6 +224,7 @@ class ProcessHost : public Host {
     config.published_udp.clear();
     config.choose = nullptr;
     config.late = Duration();
+    config.charges_real_time = false;
     config.watch = nullptr;
     config.at_point = nullptr;
     config.at_line = nullptr;

@@ -30,6 +30,7 @@
 #include "sim/host/files/reserved_room.h"
 #include "sim/host/files/test_reports.h"
 #include "sim/host/host.h"
+#include "sim/host/machine/drawn_machine.h"
 #include "sim/host/network/node_network.h"
 #include "sim/host/pauses/line_stops.h"
 #include "sim/host/pauses/pause_watch.h"
@@ -72,15 +73,6 @@ bool FirstThreadSleeps(const NodeState& node) {
   return call == SYS_nanosleep || call == SYS_clock_nanosleep || waits_for_nothing;
 }
 
-// How far into its first second the clock of a command begins. With half of the seeds that second ends soon, after any
-// span from a microsecond on.
-int64_t PhaseOfClock(uint64_t seed) {
-  constexpr uint64_t kHalvings = 20;
-  Draw draw(seed, "phase", 0);
-  const int64_t left = draw.Between(kSecond / 2, kSecond);
-  return draw.Below(2) == 0 ? 2 * (kSecond - left) : kSecond - (left >> draw.Below(kHalvings));
-}
-
 // `start` is the beginning of a step. The host has the seed of the tests once the runner's start has ended.
 void FollowRunner(NodeState& node, int64_t start) {
   node.runner->OnIdle(start - node.now());
@@ -112,7 +104,7 @@ ProcessNode::ProcessNode(const HostConfig& config, const NodeFilters& filters, W
       observed_(observed),
       created_at_(WallTime()) {
   real_time_ = RealtimeStartOf(config_);
-  if (HasOwnDate()) real_time_ = *spec_.command->date * kSecond + PhaseOfClock(config_.seed);
+  if (HasOwnDate()) real_time_ = *spec_.command->date * kSecond + (DrawsMachine() ? 0 : PhaseOfClock(config_.seed));
   if (config_.disk_use.changes || config_.disk_use.reads) disk_ = std::make_unique<Disk>(config_, index_);
 }
 
@@ -143,7 +135,17 @@ SandboxConfig ProcessNode::SandboxOfSpec() const {
   sandbox.filter = filters_.usual;
   sandbox.filter_of_virtual_pids = filters_.of_virtual_pids;
   sandbox.shifted = config_.differ;
+  if (state_->machine != nullptr) sandbox.first_pid = state_->machine->start().first_pid;
   return sandbox;
+}
+
+void ProcessNode::DrawMachine() {
+  NodeState& node = *state_;
+  node.machine = std::make_shared<DrawnMachine>(&node);
+  const DrawnMachine::Start& start = node.machine->start();
+  node.clock.page->realtime = real_time_ += start.time_after_date;
+  node.pids_given = std::max(node.pids_given, start.first_pid - 1);
+  if (start.cpus != 0) spec_.limits.cpus = start.cpus;
 }
 
 // Longer than 70 lines: a flat sequence that copies settings into the sandbox, and its results into the node.
@@ -171,12 +173,13 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   node.clock.page->realtime = real_time_;
   // The second run of a double check does without the fast path: it must make no difference. Where threads are
   // preempted after so many instructions it would make one.
-  node.clock.has_page = !config_.differ || config_.choose != nullptr;
+  node.clock.has_page = (!config_.differ || config_.choose != nullptr) && !config_.charges_real_time;
   busy_until_ = now.ns();
   progress_ = NodeProgress();
   must_terminate_ = false;
   process_faults_.clear();
   StartFileClock();  // before the pipes exist, so that their times are replaced too
+  if (DrawsMachine()) DrawMachine();
   if (!node.in.Open() || !node.out.Open(spec_.limits.output_bytes + 1) ||
       !node.err.Open(spec_.limits.output_bytes)) {
     return absl::ResourceExhaustedError(absl::StrCat("cannot create the pipes of node ", spec_.name, ": ",
@@ -467,9 +470,9 @@ void ProcessNode::TakeFindings(StepResult* result) {
                                     {"thread", *node.stuck},
                                     {"limit_ns", config_.step_wall_limit.ns()},
                                     {"now_ns", node.now()}});
-    constexpr int64_t kManyClockReads = 500'000;  // nanoseconds
+    constexpr int64_t kSeveralClockReads = 8 * kTick;
     const int64_t advance = node.now() - node.clock.step_start;
-    if (advance >= kManyClockReads) result->stuck->Set("advance_ns", advance);
+    if (advance >= kSeveralClockReads) result->stuck->Set("advance_ns", advance);
   }
 }
 

@@ -280,7 +280,7 @@ guest_names = [
 ]
 
 # Those about one architecture's instructions are in its folder, as are the headers in which others ask for some.
-guest_arch_names = {'arm64': ['cntvct', 'exclusives', 'rndr'], 'x86_64': ['flags_saved', 'rdrand', 'rdtsc', 'select', 'spin_locks', 'time']}[host_arch]
+guest_arch_names = {'arm64': ['cntvct', 'exclusives', 'rndr'], 'x86_64': ['flags_saved', 'rdrand', 'rdtsc', 'rdtsc_loop', 'select', 'spin_locks', 'time']}[host_arch]
 guest_names += guest_arch_names
 
 guest_targets = []

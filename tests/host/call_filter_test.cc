@@ -133,7 +133,8 @@ TEST_CASE("the handler's calls pass at its gate, and no others, and nowhere else
   };
   const std::set<uint32_t> passing = {SYS_close, SYS_epoll_pwait, SYS_fstat, SYS_futex, SYS_getdents64, SYS_mmap,
                                       SYS_newfstatat, SYS_openat2, SYS_ppoll, SYS_read, SYS_readv, SYS_sendto,
-                                      SYS_timerfd_settime, SYS_write};
+                                      SYS_timerfd_settime, SYS_write, SYS_epoll_ctl, SYS_getsockopt, SYS_ioctl,
+                                      SYS_recvfrom, SYS_recvmsg, SYS_setsockopt, SYS_shutdown, SYS_socket};
   for (uint32_t nr = 0; nr < kCallLimit; ++nr) {
     CHECK(decision(nr, GateAddress()) == (passing.count(nr) != 0 ? SECCOMP_RET_ALLOW : decision(nr, 0)));
     for (int bit = 0; bit < 64; ++bit) CHECK(decision(nr, GateAddress() ^ uint64_t{1} << bit) == decision(nr, 0));

@@ -24,7 +24,7 @@ constexpr int64_t kMonotonic = 1'000'000'000'000;
 
 struct Page {
   int64_t now = 5, tick = kTick, limit = INT64_MAX, realtime = kRealtime, monotonic = kMonotonic, reads = 0,
-          processor = 3, spread = 0;
+          processor = 3, spread = 0, work_left = 1, served = kPageClocks;
 };
 
 // The vDSO of this process: the table of sections is its end.
@@ -141,6 +141,9 @@ TEST_CASE("other clocks and reads at the limit are system calls and change nothi
   CHECK(vdso.page().reads == 0);
   CHECK(vdso.page().now == Page().now);
   vdso.page().limit += 1;
+  vdso.page().served = kPageClocks & ~kCoarseClocks;
+  CHECK(clock_gettime(CLOCK_REALTIME_COARSE, &time) == 0);
+  CHECK(vdso.page().reads == 0);
   CHECK(clock_gettime(CLOCK_REALTIME, &time) == 0);
   CHECK(vdso.page().reads == 1);
 }

@@ -5,10 +5,10 @@ runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root(),
 # Each case names its part of tools/check (tests/tiers/tiers.py).
 foreach name : [
   'against', 'antithesis', 'assertions', 'bad_input', 'bare_sweep', 'bisect', 'busy_machine', 'cause', 'clusters',
-  'command', 'container_networks', 'containers', 'debugger', 'deployments', 'endings', 'episodes', 'evidence',
+  'command', 'container_networks', 'containers', 'costs', 'debugger', 'deployments', 'endings', 'episodes', 'evidence',
   'explain', 'faults', 'hang_up', 'ignore', 'kept_seeds', 'libraries', 'limits', 'mistakes', 'mounts', 'mutations', 'named_nodes',
   'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_shrinking', 'own_tests', 'own_timeouts', 'own_workloads',
-  'judge', 'phases', 'power', 'probes', 'races', 'runner_start',
+  'judge', 'machine', 'phases', 'power', 'probes', 'races', 'runner_start',
   'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'server_errors', 'services', 'examples', 'sharing', 'shrink', 'slurm',
   'snapshots', 'sockets', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes',
   'variants', 'verdicts', 'zoo'

@@ -99,11 +99,11 @@ class RunnerStart(runs.RunsTestCase):
         self.write("runner.py", RUNNER.replace("helper, ", ""))
         self.assertIn("too late", self.gyre("replay", status=1).out)
 
-    def test_a_suite_without_waits_gets_new_random_numbers_in_each_seed(self):
+    def test_a_suite_without_waits_runs_whole_in_the_first_seed_of_a_block(self):
         self.write_suite("")
         self.write("runner.py", RUNNER.replace("assert ", "_ = "))
-        _, copies = self.search("2-4", *PYTHON, "runner.py", status=0)
-        self.assertEqual(copies, {})
+        _, copies = self.search("9-12", *PYTHON, "runner.py", status=0)
+        self.assertEqual(copies, {"saved": 1, "inherited": 3})
 
     def test_a_program_that_the_runner_builds_gets_new_random_numbers_in_each_seed(self):
         self.write("coin.c", FIRST_RANDOM_BYTE)

@@ -203,8 +203,21 @@ def unsynced():
 
 
 def inotify():
-    ctypes.CDLL(None).inotify_init()
+    libc, created = ctypes.CDLL(None), 0x100
+    instance = libc.inotify_init()
+    for name in (b"dropped", b"watched"):
+        os.mkdir(name)
+        libc.inotify_add_watch(instance, name, created)
+    libc.inotify_rm_watch(instance, 1)
+    os.read(instance, 100)
     yield
+    os.mkdir("watched/new")
+    yield os.read(instance, 100), libc.inotify_add_watch(instance, b"dropped", created)
+
+
+def netlink():
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_DGRAM):
+        yield
 
 
 def peer_credentials():
@@ -215,8 +228,8 @@ def peer_credentials():
         sys.exit("this is the original")
 
 
-USUAL = (user_namespace, processes, remote_tcp, local_tcp, unix_sockets, epoll_order, stale_epoll_item, files, memory, randomness)
-SPECIAL = (inotify, large_transfer, peer_credentials, unsynced)
+USUAL = (user_namespace, processes, remote_tcp, local_tcp, unix_sockets, epoll_order, stale_epoll_item, files, inotify, memory, randomness)
+SPECIAL = (large_transfer, netlink, peer_credentials, unsynced)
 probes = [probe() for probe in USUAL + SPECIAL if probe.__name__ in sys.argv] or [probe() for probe in USUAL]
 for line in sys.stdin:
     message = json.loads(line)

@@ -125,7 +125,7 @@ class SharedStarts(SnapshotTestCase):
             self.assertEqual(self.outcomes(), {"saved": 1, "inherited": 2, "copied": 1})
 
     def test_a_sweep_says_why_it_has_no_snapshot(self):
-        options = f"--seeds-per-start 2 {PROBE} -- inotify"
+        options = f"--seeds-per-start 2 {PROBE} -- netlink"
         Message("seeds-without-snapshot").assert_in(self.sh(f"{SWEEP} --seeds 1-2 {options}"))
         self.assertEqual(digests(self.result(f"--seed s2 {options}")), (*self.swept()[2][:2], "exact"))
 

@@ -1,6 +1,7 @@
 // In a whole suite, the pauses of the runner and of earlier tests shift all that follows, so a search can remove few of
 // them. The failed test alone is cheaper to run, and usually fails with a single pause. But the failure may need the
-// other tests, so the whole command comes first, and gets back the time that the test alone does not use.
+// other tests, so the whole command comes first if it has few pauses, and gets the time that the test alone does not
+// use.
 #include "tools/cli/failed_test_alone.h"
 
 #include <algorithm>
@@ -21,6 +22,7 @@
 #include "tools/run/cores.h"
 #include "tools/run/run.h"
 #include "tools/search/aim.h"
+#include "tools/search/command_seeds.h"
 #include "tools/search/listing_run.h"
 #include "tools/store/store.h"
 
@@ -28,10 +30,18 @@ namespace gyre {
 namespace {
 
 constexpr size_t kMaxReadablePauses = 3;
+constexpr size_t kMaxDecisionsOfWholeFirst = 100;  // about pauses and the machine
 constexpr size_t kSeedsOfTestAlone = 200;
 
-std::string OutputOfRun(const RunConfig& config) {
+struct WholeRun {
   std::string output;
+  std::string digest;
+  size_t decisions = 0;
+};
+
+WholeRun RunWhole(const RunConfig& config) {
+  WholeRun run;
+  std::string& output = run.output;
   RunSurroundings surroundings;
   surroundings.interrupted = InterruptFlag();
   surroundings.needs_manifest = false;
@@ -39,10 +49,16 @@ std::string OutputOfRun(const RunConfig& config) {
     if (node == 0) output += bytes;  // the other nodes are containers
     if (output.size() > 2 * kMaxSearchedOutput) output.erase(0, output.size() - kMaxSearchedOutput);
   };
+  surroundings.decided = [&](const Decision& each) {
+    if (each.kind == kPauseKind || (each.kind == kMachineKind && !MachineRowOfKey(each.key)->is_of_start))
+      ++run.decisions;
+  };
   AllowedCores();
-  const bool has_run = Run(config, surroundings).ok();
+  const absl::StatusOr<RunResult> result = Run(config, surroundings);
   Unpin();
-  return has_run ? output : "";
+  if (!result.ok()) return {};
+  run.digest = Summarize(config, *result).digest;
+  return run;
 }
 
 std::optional<RunConfig> WithOnlyTest(const RunConfig& command, std::string_view output, const std::string& test) {
@@ -69,21 +85,26 @@ class TestAloneSearch {
  public:
   TestAloneSearch(const WhyLateRequest& request, const Console& console) : request_(request), console_(console) {}
 
-  absl::StatusOr<StoredCause> Explain(const RunConfig& failing, const RunConfig& alone, const std::string& test) {
-    const absl::StatusOr<StoredCause> whole = FindWhyLate(failing, WithTime(2), console_);
-    if (!whole.ok()) return whole;
-    StoredCause best = *whole;
-    const bool is_hard = NeedsPauses(whole) && (IsUnfinished(best) || best.pauses > kMaxReadablePauses);
-    std::optional<StoredCause> of_test = is_hard ? ExplainAlone(alone, test) : std::nullopt;
-    if (of_test.has_value() && (of_test->pauses < best.pauses || (IsUnfinished(best) && !IsUnfinished(*of_test)))) {
+  absl::StatusOr<StoredCause> Explain(const RunConfig& failing, const WholeRun& run, const RunConfig& alone,
+                                      const std::string& test) {
+    const bool is_large = run.decisions > kMaxDecisionsOfWholeFirst;
+    std::optional<StoredCause> of_test = is_large ? ExplainAlone(alone, test) : std::nullopt;
+    const absl::StatusOr<StoredCause> first =
+        of_test.has_value() ? *of_test : FindWhyLate(failing, WithTime(is_large ? 1 : 2), console_);
+    if (!first.ok()) return first;
+    StoredCause best = *first;
+    const bool is_hard = NeedsPauses(first) && (IsUnfinished(best) || best.pauses > kMaxReadablePauses);
+    if (is_hard && !is_large) of_test = ExplainAlone(alone, test);
+    if (of_test.has_value() &&
+        (is_large || of_test->pauses < best.pauses || (IsUnfinished(best) && !IsUnfinished(*of_test)))) {
       best = *std::move(of_test);
     } else {
-      if (IsUnfinished(best) && HasTime()) {
+      if (IsUnfinished(best) && !is_large && HasTime()) {
         if (const auto more = FindWhyLate(best.smallest, WithTime(1), console_); NeedsPauses(more)) best = *more;
       }
       best.alone = Concat("Search only this test:  ", ShellCommand(alone, "1-100"), "\n");
     }
-    best.digest = whole->digest;
+    best.digest = run.digest;
     if (IsUnfinished(best)) best.advice = AdviceToContinue(*best.run, request_.store, request_.search);
     const absl::Status pointed = best.run.ok() ? PointLatest(request_.store, *best.run) : absl::OkStatus();
     if (!pointed.ok()) best.run = pointed;
@@ -106,12 +127,12 @@ class TestAloneSearch {
     Trials trials(WithTime(2).search);
     trials.progress = [&] { progress.ShowOrLog(Concat("Running only the failed test: ", trials.runs(), " seeds")); };
     PauseAimer aimer(alone);
-    aimer.Calibrate();
-    const auto make = [&](size_t i) { return aimer.ConfigOf(i + 1); };
     const FailureGate gate = {.test = test};
-    const std::optional<size_t> found =
-        trials.First(kSeedsOfTestAlone, make, [&](const Trial& trial) { return gate.IsIn(trial.summary); });
-    return found.has_value() ? std::optional(make(*found)) : std::nullopt;
+    const auto fails = [&](const RunSummary& run) { return gate.IsIn(run); };
+    const TriedSeeds tried =
+        TrySeeds({.count = kSeedsOfTestAlone, .jobs = request_.search.pool.count(), .is_last = fails}, &aimer, &trials);
+    if (tried.runs.empty() || !fails(tried.runs.rbegin()->second)) return std::nullopt;
+    return aimer.ConfigOf(tried.runs.rbegin()->first);
   }
 
   // A test that fails alone without any pause depends on the other tests, which is not the failure to explain.
@@ -143,8 +164,9 @@ absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const Run
   if (!is_of_test || failed.runner.empty()) return FindWhyLate(failing, request, console);
   const std::string& test = request.test.empty() ? failed.names[0] : request.test;
   TestAloneSearch search(request, console);  // its time budget begins here
-  const std::optional<RunConfig> alone = WithOnlyTest(command, OutputOfRun(failing), test);
-  return alone.has_value() ? search.Explain(failing, *alone, test) : FindWhyLate(failing, request, console);
+  const WholeRun whole = RunWhole(failing);
+  const std::optional<RunConfig> alone = WithOnlyTest(command, whole.output, test);
+  return alone.has_value() ? search.Explain(failing, whole, *alone, test) : FindWhyLate(failing, request, console);
 }
 
 }  // namespace gyre

@@ -134,7 +134,7 @@ std::string Unmatched(const RunResult& result) {
   std::string text;
   for (const Decision& decision : result.unmatched_overrides) {
     // Searches write those of pauses, for points that a run may not come to.
-    if (IsOfPause(decision.kind) || decision.kind == kAimedSiteKind) continue;
+    if (IsOfPause(decision.kind) || decision.kind == kAimedSiteKind || decision.kind == kMachineKind) continue;
     // The shrinker clears whole kinds, of which a run may have no decision. A client belongs to its operation.
     const bool is_cleared = decision.kind == kOperationKind || IsOfMessage(decision) ||
                             std::ranges::count(kDisturbanceKinds, decision.kind) > 0;

@@ -103,6 +103,15 @@ class CommandOutput {
   bool is_cut_ = false;
 };
 
+// Makes the run unknown if it fails only because of gyre's clock.
+bool ExcuseIfVirtualTime(const PauseCause& cause, RunSummary* run) {
+  if (cause.kind != PauseCause::Kind::kVirtualTime) return false;
+  run->valid = Validity::kUnknown;
+  run->failure = {"virtual-time"};
+  run->text = PauseSentence(cause);
+  return true;
+}
+
 class CommandRuns {
  public:
   CommandRuns(RunConfig config, const RunCommandOptions& options, const Console& console, bool may_share)
@@ -328,7 +337,8 @@ class CommandRuns {
     } else {
       console_.Complain(found.ok() ? found->run.status() : found.status());
     }
-    return ExitStatus::kInvalid;
+    return found.ok() && ExcuseIfVirtualTime(*found->cause.pauses, &test->first) ? ExitStatus::kUnknown
+                                                                                 : ExitStatus::kInvalid;
   }
 
   // The test to explain if the run's first failure may be an ignored one.
@@ -366,13 +376,16 @@ class CommandRuns {
                  ShellCommand(config), "\n"));
       return ExitStatus::kNotReproduced;
     }
-    Count(again->record.result.valid == Validity::kInvalid ? again->record.result : first, ExitStatus::kInvalid);
     console_.Print(Concat(first.leak.empty() ? "Reproduce it:  " : "Run it again:  ", ShellCommand(config), "\n\n"));
     std::fflush(console_.out);
     const WhyLateRequest request{options_.search, options_.place.store, passed > 0, FirstTestNotIgnored()};
     const absl::StatusOr<Cause> cause =
         TellWhyLate(config, FindWhyTestFails(config_, config, first, request, console_), request, console_);
     if (!cause.ok()) console_.Complain(cause.status());
+    RunSummary counted = again->record.result.valid == Validity::kInvalid ? again->record.result : first;
+    const bool is_excused = cause.ok() && ExcuseIfVirtualTime(*cause->pauses, &counted);
+    Count(counted, is_excused ? ExitStatus::kUnknown : ExitStatus::kInvalid);
+    if (is_excused) return ExitStatus::kUnknown;
     if (cause.ok() && cause->pauses->kind == PauseCause::Kind::kAlways) {
       const std::string hint = HintForCommand(config_, again->result);
       console_.Print(hint.empty() ? HintOfWithheldSecrets(config_.program.env) : hint);
@@ -434,12 +447,13 @@ const Subcommand<RunCommandOptions> kRunUserCommand(
     {.name = "run",
      .words = "[options] -- COMMAND",
      .summary = "Reproduce a flaky test and find out why it fails",
-     .about = "Runs COMMAND in virtual time with one seed after another, using your working directory and environment "
-              "variables. Each seed pauses threads at different lines. At the first failure, gyre prints the output, a "
-              "command "
-              "that reproduces the failure, and the shortest pause that triggers it. Files that COMMAND writes are "
-              "discarded. On x86-64, CPython threads also switch between bytecodes. Exits with 0 if all seeds pass, "
-              "with 1 if a seed fails, and with 2 if there is no verdict.",
+     .about =
+         "Runs COMMAND in virtual time with one seed after another, using your working directory and environment "
+         "variables. Each seed pauses threads at different lines, and varies the clock, addresses and the order of "
+         "files. At the first failure, gyre prints the output, a command that reproduces the failure, "
+         "and its cause. Files that COMMAND writes are "
+         "discarded. On x86-64, CPython threads also switch between bytecodes. Exits with 0 if all seeds pass, "
+         "with 1 if a seed fails, and with 2 if there is no verdict.",
      .example = "gyre run -- go test ./cluster\n"
                 "gyre run -- pytest -x tests/test_pool.py\n"
                 "gyre run --docker -- npm test",

@@ -13,6 +13,7 @@
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/pause_story.h"
 #include "tools/run/run_files.h"
+#include "tools/search/passes.h"
 #include "tools/search/pauses.h"
 #include "tools/store/store.h"
 #include "tools/trace/service_call.h"
@@ -78,7 +79,9 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
   const absl::StatusOr<std::string> run = StoreWithCause(*found, request.store, &*entry);
   const bool is_unfinished = found->cause.pauses->kind == PauseCause::Kind::kPauses && !shrinker.is_finished();
   const std::string advice = is_unfinished && run.ok() ? AdviceToContinue(*run, request.store, request.search) : "";
-  return StoredCause{found->cause, found->failure.digest, run, advice, shrinker.size().pauses, found->smallest};
+  return StoredCause{
+      found->cause,   found->failure.digest, run, advice, shrinker.size().pauses + MachineOf(shrinker.trial()).size(),
+      found->smallest};
 }
 
 absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {

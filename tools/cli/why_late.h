@@ -22,7 +22,7 @@ struct StoredCause {
   std::string digest;               // of the given run, when it was repeated
   absl::StatusOr<std::string> run;  // its directory
   std::string advice;               // how to continue an unfinished search; otherwise empty
-  size_t pauses = 0;                // that are left
+  size_t pauses = 0;                // that are left, with the decisions about the machine
   RunConfig smallest = {};          // the stored run
   std::string alone = {};           // a line with the command that runs only the failed test; may be empty
 };

@@ -124,11 +124,12 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   AddPassedSecrets(options.env, &config.secrets);
 
   UserCommandOptions dated = options;
-  dated.date = options.date.value_or(DateOfNow());
+  dated.date = options.date.value_or(CommandDate{DateOfNow(), true});
+  config.machine = {.keeps_date = !dated.date->is_earliest, .keeps_cpus = options.cpus.has_value()};
   UserCommand place;
   place.directory = directory;
   place.hidden = {std::filesystem::absolute(store, error).lexically_normal()};
-  place.date = dated.date->seconds;
+  place.date = dated.date->date.seconds;
   Words& typed = config.provenance.run_words = WordsOf(dated);
   typed.emplace_back("--");
   typed.insert(typed.end(), command.begin(), command.end());
@@ -144,7 +145,7 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   config.step_wall_limit = options.step_wall_limit;
   config.allow_network = options.allow_network;
   config.cpu = options.cpu;
-  config.limits.cpus = options.cpus;
+  config.limits.cpus = options.cpus.value_or(config.limits.cpus);
   config.limits.file_bytes = options.max_files;
   if (!options.docker && !options.nemesis.empty()) {
     return absl::InvalidArgumentError("--nemesis needs --docker: a test without containers has only thread pauses.");

@@ -18,18 +18,22 @@ struct UserCommandOptions {
       Option(&allow_network, false, {.name = "allow-network", .help = "Allow real network access (nondeterministic)"});
   std::string cpu =
       Option(&cpu, kVirtualCpu, {.name = "cpu", .takes = "NAME", .help = kCpuHelp, .choices = "native virtual"});
-  uint32_t cpus =
-      Option(&cpus, NodeLimits().cpus,
-             {.name = "cpus", .takes = "N", .help = "CPUs that the command sees", .min = 1, .max = kMostCpus});
-  std::optional<Date> date =
-      Option(&date, {}, {.name = "date", .takes = "DATE", .help = "UTC start date (default: the next full hour)"});
+  std::optional<uint32_t> cpus = Option(&cpus, {},
+                                        {.name = "cpus",
+                                         .takes = "N",
+                                         .help = "CPUs that the command sees (default: mostly 2)",
+                                         .min = 1,
+                                         .max = kMostCpus});
+  std::optional<CommandDate> date = Option(
+      &date, {}, {.name = "date", .takes = "DATE", .help = "UTC start; DATE+ is within a day after (default: now+)"});
   bool docker = Option(&docker, false, {.name = "docker", .help = "Simulate Docker, for Testcontainers"});
   std::vector<std::string> env = Option(&env, {},
                                         {.name = "env",
                                          .takes = "K[=V]",
                                          .help = "Set or pass an environment variable (repeatable)",
                                          .form = ListForm::kRepeated});
-  Duration late = Option(&late, kUsualLate, {.name = "late", .takes = "MS", .help = "Longest pause or network delay"});
+  Duration late =
+      Option(&late, kUsualLate, {.name = "late", .takes = "MS", .help = "Total delay that pauses can add to one wait"});
   uint64_t max_files = Option(&max_files, uint64_t{4} << 30,
                               {.name = "max-files",
                                .takes = "MIB",

@@ -15,6 +15,7 @@
 #include "absl/status/statusor.h"
 #include "sim/clients/script.h"
 #include "sim/faults/fault_plan.h"
+#include "sim/host/tracee/machine_properties.h"
 #include "sim/host/tracee/relocation.h"
 #include "sim/net/decisions.h"
 #include "sim/net/network.h"
@@ -451,6 +452,7 @@ struct RunConfig {
     uint64_t seed = 0;
   };
   RunnerStart runner_start;
+  std::optional<MachineChoice> machine;  // of `gyre run`; a run that an earlier release stored has the plain machine
 
   uint64_t max_messages = Option(&max_messages, 10'000'000,
                                  {.name = "max-messages",

@@ -47,4 +47,15 @@ Json ShowOption(const OptionSpec& /*spec*/, const Date& value) {
   return std::string(text, std::strftime(text, sizeof text, kDateFormat, &parts));
 }
 
+absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, CommandDate* value) {
+  std::string text = texts.back();
+  value->is_earliest = text.ends_with('+');
+  if (value->is_earliest) text.pop_back();
+  return ReadOption(spec, {text}, &value->date);
+}
+
+Json ShowOption(const OptionSpec& spec, const CommandDate& value) {
+  return Concat(ShowOption(spec, value.date).AsString(), value.is_earliest ? "+" : "");
+}
+
 }  // namespace gyre

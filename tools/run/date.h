@@ -19,4 +19,12 @@ Date DateOfNow();
 absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, Date* value);
 Json ShowOption(const OptionSpec& spec, const Date& value);
 
+// The --date of `gyre run`. With a final "+", each seed draws its start within a day after the date.
+struct CommandDate {
+  Date date;
+  bool is_earliest = false;
+};
+absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, CommandDate* value);
+Json ShowOption(const OptionSpec& spec, const CommandDate& value);
+
 }  // namespace gyre

@@ -148,6 +148,9 @@ Json WriteCommand(const RunConfig& config) {
   if (const RunConfig::RunnerStart& start = config.runner_start; start.loads > 0) {
     command.Set("runner-start", Json::ObjectOf({{"loads", uint64_t{start.loads}}, {"seed", start.seed}}));
   }
+  if (const std::optional<MachineChoice>& machine = config.machine) {
+    command.Set("machine", Json::ObjectOf({{"keeps-date", machine->keeps_date}, {"keeps-cpus", machine->keeps_cpus}}));
+  }
   return command;
 }
 
@@ -220,6 +223,9 @@ absl::Status ReadCommand(const Json& json, RunConfig* config) {
   if (!status.ok()) return WrongField("command", ToStd(status.message()));
   config->provenance.run_words = TextsIn(json, "words");
   config->has_aimed_pauses = IsTrueIn(json, "aimed");
+  if (const Json* machine = json.Find("machine")) {
+    config->machine = {IsTrueIn(*machine, "keeps-date"), IsTrueIn(*machine, "keeps-cpus")};
+  }
   if (const Json* start = json.Find("runner-start")) {
     const Json* loads = start->Find("loads");
     const Json* seed = start->Find("seed");

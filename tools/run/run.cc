@@ -127,6 +127,9 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.relocation = config.relocation;
   host.sources = config.sources;
   host.omits_breakpoints = surroundings.omits_breakpoints;
+  host.machine = config.machine;
+  host.varied = surroundings.varied;
+  host.charges_real_time = surroundings.charges_real_time;
   host.lists_tests = surroundings.lists_tests;
   host.line_report = surroundings.line_report;
   host.thread_priorities = config.thread_schedule == "pct";

@@ -29,6 +29,8 @@ struct RunSurroundings {
   int core = -1;          // pin to this core; -1: the current one
   // Differ on purpose, for --doublecheck (docs/internals/simulation.md): reversed wait order, shifted descriptors, ...
   bool differ = false;
+  std::function<void(const MachineEvent&)> varied;
+  bool charges_real_time = false;  // a control for gyre's clock, as in HostConfig
   bool omits_breakpoints = false;  // a control for gyre's own breakpoints. REQUIRES: the run has no pauses.
   bool lists_tests = false;        // as in HostConfig. It changes the run, so the run must not be stored.
   bool needs_manifest = true;      // it hashes every file that the nodes read

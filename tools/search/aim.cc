@@ -21,6 +21,8 @@
 #include "tools/base/interrupt.h"
 #include "tools/run/cores.h"
 #include "tools/run/run.h"
+#include "tools/search/changes.h"
+#include "tools/search/trials.h"
 
 namespace gyre {
 namespace {
@@ -37,16 +39,16 @@ constexpr uint64_t kMaxTries = 200;
 // A burst's weight is its size squared, up to this size. Runtimes often wake up for just a few points.
 constexpr uint64_t kLargeBurst = 32;
 
-// Seeds that share an interpreter also share the random numbers that it has drawn, such as its hash seed. A program of
-// the user starts anew for each seed.
-constexpr uint64_t kSeedsPerInterpreter = 8;
-constexpr uint64_t kSeedsPerBuild = 32;
+// Seeds that share a start also share its addresses, its start time and random numbers such as Python's hash seed. So a
+// start serves only as many seeds as cost about twice as much as the start itself. Costs are counted in points.
+constexpr uint64_t kMinSeedsPerStart = 4;
+constexpr uint64_t kMaxSeedsPerStart = 32;
+constexpr uint64_t kPointsOfRestore = 500;
 // One in so many seeds pauses from the beginning, in case that the runner's start includes a part of a test.
 constexpr uint64_t kSeedsPerWholeRun = 32;
 // A shorter start costs less than its snapshot.
 constexpr uint64_t kMinPointsToShare = 1000;
 
-constexpr uint64_t kCalibrationSeed = 0;
 constexpr int64_t kCalibratedHits = 16;  // of each line
 
 enum class Goal : uint8_t {
@@ -167,6 +169,7 @@ class PauseTargets {
   }
 
   RunnerProgress runner;  // at the end of the start that seeds share; no loads if they share none
+  uint64_t seeds_per_start = 1;
 
  private:
   using Groups = std::map<uint64_t, std::vector<PassedPoint>>;
@@ -235,12 +238,17 @@ class PauseTargets {
 namespace {
 
 // Empty if the run is leaky, because a seed must get the same pauses each time.
-std::vector<PassedPoint> PointsOf(const RunConfig& config) {
+std::vector<PassedPoint> PointsOf(const RunConfig& config, Trials* trials = nullptr) {
   std::vector<PassedPoint> points;
   RunSurroundings surroundings;
   surroundings.interrupted = InterruptFlag();
   surroundings.needs_manifest = false;
   surroundings.at_point = [&](const PassedPoint& point) { points.push_back(point); };
+  if (trials != nullptr) {
+    const Trial* trial = trials->RunHere(config, surroundings);
+    if (trial == nullptr || trial->summary.grade != "exact") points.clear();
+    return points;
+  }
   AllowedCores();
   const absl::StatusOr<RunResult> result = Run(config, surroundings);
   Unpin();
@@ -258,12 +266,13 @@ PauseTargets TargetsOf(const std::vector<PassedPoint>& points, uint32_t loads, D
   return targets;
 }
 
-// Without a sign of a test whose timing matters, only new random numbers can make the command fail.
-RunnerProgress StartToShare(const std::vector<PassedPoint>& points) {
-  const RunnerProgress last = points.empty() ? RunnerProgress() : points.back().runner;
-  const auto in_start = static_cast<uint64_t>(
-      std::ranges::count_if(points, [&](const PassedPoint& point) { return point.runner.loads < last.loads; }));
-  return last.sign != RunnerProgress::Sign::kNone && in_start >= kMinPointsToShare ? last : RunnerProgress();
+// REQUIRES: `points` is not empty.
+uint64_t SeedsPerStart(const std::vector<PassedPoint>& points) {
+  const auto is_in_start = [&](const PassedPoint& point) { return point.runner.loads < points.back().runner.loads; };
+  const auto start = static_cast<uint64_t>(std::ranges::count_if(points, is_in_start));
+  if (start < kMinPointsToShare) return 1;
+  const uint64_t seed = points.size() - start + kPointsOfRestore;
+  return std::clamp(std::bit_ceil(2 * start / seed), kMinSeedsPerStart, kMaxSeedsPerStart);
 }
 
 // The budget decays as that of drawn pauses does.
@@ -295,29 +304,31 @@ bool PauseAimer::NeedsCalibration(uint64_t seed) const {
   return seed % (FitsSnapshot(config_) ? kSeedsPerWholeRun : 2) != 1 && config_.late > Duration();
 }
 
-uint64_t PauseAimer::seeds_per_start() const {
-  if (targets_ == nullptr || targets_->runner.loads == 0) return 1;
-  return targets_->runner.sign == RunnerProgress::Sign::kProgram ? kSeedsPerBuild : kSeedsPerInterpreter;
-}
+uint64_t PauseAimer::seeds_per_start() const { return targets_ == nullptr ? 1 : targets_->seeds_per_start; }
 
-void PauseAimer::Calibrate() {
+void PauseAimer::Calibrate(Trials* trials) {
   if (targets_ != nullptr || config_.late == Duration()) return;
-  RunConfig config = config_;
-  config.seed = kCalibrationSeed;
-  config.has_aimed_pauses = true;
-  config.overrides = {{std::string(kPauseKind), "*", 0, 0}, {std::string(kAimedSiteKind), "*", kCalibratedHits, 0}};
-  const std::vector<PassedPoint> points = PointsOf(config);
-  const RunnerProgress runner = FitsSnapshot(config) ? StartToShare(points) : RunnerProgress();
-  PauseTargets targets = TargetsOf(points, runner.loads, MaxAimedLate(config.late));
+  const std::vector<PassedPoint> points = PointsOf(ConfigOf(kCalibrationSeed), trials);
+  const uint64_t seeds = FitsSnapshot(config_) && !points.empty() ? SeedsPerStart(points) : 1;
+  const RunnerProgress runner = seeds > 1 ? points.back().runner : RunnerProgress();
+  PauseTargets targets = TargetsOf(points, runner.loads, MaxAimedLate(config_.late));
   targets.runner = runner;
+  targets.seeds_per_start = seeds;
   targets_ = std::make_shared<PauseTargets>(std::move(targets));
 }
 
 RunConfig PauseAimer::ConfigOf(uint64_t seed) {
   RunConfig config = config_;
   config.seed = seed;
+  if (seed == kCalibrationSeed && config.late > Duration()) {
+    config.has_aimed_pauses = true;
+    config.overrides = {{std::string(kPauseKind), "*", 0, 0}, {std::string(kAimedSiteKind), "*", kCalibratedHits, 0}};
+    return WithMachine(config, {});
+  }
   if (!NeedsCalibration(seed)) return config;
   Calibrate();
+  // Without a thread, a socket or a wait, nothing shows whether tests ran before the last load.
+  if (targets_->runner.sign == RunnerProgress::Sign::kNone && seed % seeds_per_start() == 1) return config;
   // Seed 1 has its own start, so the second seed of a block provides the shared one.
   if (targets_->runner.loads > 0)
     config.runner_start = {targets_->runner.loads, FirstOfBlock(seed, seeds_per_start()) + 1};

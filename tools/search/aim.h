@@ -20,16 +20,20 @@ using Pause = std::vector<Decision>;
 std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count);
 
 class PauseTargets;
+class Trials;
 
-// Gives each seed of `gyre run` its overrides. All seeds share one calibration run, which has no pauses.
+inline constexpr uint64_t kCalibrationSeed = 1;
+
+// Gives each seed of `gyre run` its overrides. Seed 1 has no pauses and the plain machine. It is also the calibration
+// run, at whose points the other seeds aim.
 class PauseAimer {
  public:
   explicit PauseAimer(RunConfig config) : config_(std::move(config)) { config_.runner_start = {}; }
 
   bool NeedsCalibration(uint64_t seed) const;
-  // Makes the calibration run in this process, once.
+  // Makes the calibration run in this process, once. `trials` is optional, and then has that run in its cache.
   // REQUIRES: a node takes aimed pauses, and this process has no other children.
-  void Calibrate();
+  void Calibrate(Trials* trials = nullptr);
   // The run for that seed. An even seed picks only short pauses at random, and gets a few targeted long pauses as
   // overrides. Calibrates if necessary.
   RunConfig ConfigOf(uint64_t seed);

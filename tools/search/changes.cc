@@ -70,6 +70,14 @@ RunConfig WithPauses(RunConfig config, const std::vector<Pause>& pauses) {
   return config;
 }
 
+RunConfig WithMachine(RunConfig config, std::vector<Decision> decisions) {
+  if (!config.machine.has_value() || config.late == Duration()) return config;
+  decisions.insert(decisions.begin(), {std::string(kMachineKind), kAnyKey, 0, 0});
+  return WithOverrides(std::move(config), kMachineKind, decisions);
+}
+
+RunConfig PlainRun(const RunConfig& config) { return WithMachine(WithPauses(config, {}), {}); }
+
 bool IsReduced(const RunConfig& config) {
   return HasShortScript(config) || std::ranges::count(config.overrides, kAnyKey, &Decision::key) > 0;
 }

@@ -25,6 +25,10 @@ inline constexpr char kAnyKey[] = "*";
 RunConfig WithOverrides(RunConfig config, std::string_view kind, const std::vector<Decision>& overrides);
 // The run with these pauses and no others.
 RunConfig WithPauses(RunConfig config, const std::vector<Pause>& pauses);
+// The run on the plain machine, except for these decisions.
+RunConfig WithMachine(RunConfig config, std::vector<Decision> decisions);
+// The run without pauses, on the plain machine.
+RunConfig PlainRun(const RunConfig& config);
 // Whether a search has removed decisions from the run.
 bool IsReduced(const RunConfig& config);
 bool HasShortScript(const RunConfig& config);

@@ -16,8 +16,9 @@ TriedSeeds TrySeeds(const SeedRequest& request, PauseAimer* aimer, Trials* trial
     if (last.has_value()) tried.runs.erase(tried.runs.upper_bound(first + *last), tried.runs.end());
     return !last.has_value() && !trials->stopped();
   };
-  // Many tests fail with their first seed. A single job therefore postpones the calibration.
-  uint64_t done = !aimer->NeedsCalibration(request.first) && (request.count == 1 || request.jobs == 1) ? 1 : 0;
+  if (request.first == kCalibrationSeed) aimer->Calibrate(trials);
+  // The first seed may end the search before the calibration or a shared start is paid for.
+  uint64_t done = aimer->NeedsCalibration(request.first) ? 0 : 1;
   if (!try_range(request.first, done) || done == request.count) return tried;
   aimer->Calibrate();
   const uint64_t block = aimer->seeds_per_start();

@@ -14,7 +14,7 @@ ListingRun RunAndListTests(const RunConfig& config) {
   surroundings.needs_manifest = false;
   surroundings.lists_tests = true;
   AllowedCores();
-  const absl::StatusOr<RunResult> result = Run(WithPauses(config, {}), surroundings);
+  const absl::StatusOr<RunResult> result = Run(PlainRun(config), surroundings);
   Unpin();
   if (!result.ok()) return {};
   return {result->tests, std::ranges::count(result->simulation.findings, kNoTests, &RunFinding::kind) > 0,

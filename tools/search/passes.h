@@ -72,6 +72,12 @@ void TrySinglePauses(Shrinker& shrinker);
 void ShortenPauses(Shrinker& shrinker);
 // The disturbances of a run with containers count as pauses.
 std::vector<Pause> PausesIn(const Trial& trial);
+// The decisions in which the run's machine differs from the plain machine.
+std::vector<Decision> MachineOf(const Trial& trial);
+// Resets whole properties of the machine, but keeps those of a shared start.
+void ResetProperties(Shrinker& shrinker);
+// Resets all that the failure does not need, down to single uses of a property.
+void ResetMachine(Shrinker& shrinker);
 // A run with more pauses than this keeps their lengths.
 inline constexpr size_t kMaxShortenedPauses = 12;
 

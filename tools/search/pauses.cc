@@ -5,6 +5,7 @@
 
 #include "tools/base/interrupt.h"
 #include "tools/resolve/user_command.h"
+#include "tools/run/cores.h"
 #include "tools/search/changes.h"
 #include "tools/search/passes.h"
 #include "tools/search/source_text.h"
@@ -15,7 +16,49 @@ namespace {
 constexpr size_t kSeedsWithoutPauses = 12;
 constexpr size_t kSeedsWithPauses = 20;
 
-// Finds the cause of a run that fails without any pause.
+// The real CPU time varies, so a single pass could be luck.
+bool PassesWithRealTime(const RunConfig& plain, const FailureGate& failure) {
+  RunSurroundings surroundings;
+  surroundings.interrupted = InterruptFlag();
+  surroundings.needs_manifest = false;
+  surroundings.charges_real_time = true;
+  for (int run = 0; run < 2; ++run) {
+    AllowedCores();
+    const absl::StatusOr<RunResult> result = Run(plain, surroundings);
+    Unpin();
+    if (!result.ok() || !failure.IsAbsentFrom(Summarize(plain, *result))) return false;
+  }
+  return true;
+}
+
+// The uses of a single property with which a run passes that fails on the plain machine. Empty if none was found.
+std::vector<MachineEvent> PropertyThatPasses(RunConfig config, const FailureGate& failure, Trials* trials) {
+  if (!config.machine.has_value() || config.late == Duration()) return {};
+  config.runner_start = {};
+  const auto drawn = [&](size_t i) {
+    RunConfig other = WithOverrides(WithPauses(config, {}), kMachineKind, {});
+    other.seed += i + 1;
+    return other;
+  };
+  const auto passes = [&](const Trial& run) { return failure.IsAbsentFrom(run.summary); };
+  const std::optional<size_t> seed = trials->First(kSeedsWithoutPauses, drawn, passes);
+  const absl::StatusOr<Trial> passing = seed.has_value() ? trials->Once(drawn(*seed)) : absl::NotFoundError("");
+  if (!passing.ok()) return {};
+  std::map<const MachineRow*, std::vector<Decision>> properties;
+  for (const Decision& each : MachineOf(*passing)) properties[MachineRowOfKey(each.key)].push_back(each);
+  const auto with_one = [&](size_t i) {
+    return WithMachine(drawn(*seed), std::next(properties.begin(), static_cast<ptrdiff_t>(i))->second);
+  };
+  const std::optional<size_t> property = trials->First(properties.size(), with_one, passes);
+  std::vector<MachineEvent> events;
+  RunSurroundings surroundings;
+  surroundings.interrupted = InterruptFlag();
+  surroundings.varied = [&](const MachineEvent& event) { events.push_back(event); };
+  if (property.has_value()) Run(with_one(*property), surroundings).IgnoreError();
+  return events;
+}
+
+// Finds the cause of a run that fails without any pause, on the plain machine.
 PauseCause WhatElseDecides(const RunConfig& config, const FailureGate& failure, bool others_pass, Trials* trials) {
   uint64_t seeds = 1;
   const auto passes_one = [&](const RunConfig& base, size_t count) {
@@ -36,25 +79,29 @@ PauseCause WhatElseDecides(const RunConfig& config, const FailureGate& failure, 
   drawn.has_aimed_pauses = false;
   PauseCause cause;
   cause.directory = TestDirectoryOf(config);
-  cause.kind = passes_one(WithPauses(config, {}), kSeedsWithoutPauses)  ? PauseCause::Kind::kRandomNumbers
+  cause.kind = passes_one(PlainRun(config), kSeedsWithoutPauses)        ? PauseCause::Kind::kRandomNumbers
+               : PassesWithRealTime(PlainRun(config), failure)          ? PauseCause::Kind::kVirtualTime
                : others_pass || passes_one(drawn, kSeedsWithPauses - 1) ? PauseCause::Kind::kPlainOrder
                                                                         : PauseCause::Kind::kAlways;
   cause.seeds = seeds;
+  if (cause.kind == PauseCause::Kind::kPlainOrder) cause.machine = PropertyThatPasses(config, failure, trials);
   if (cause.kind != PauseCause::Kind::kAlways) return cause;
   cause.native_command = NativeCommand(config);
   RunSurroundings surroundings;
   surroundings.interrupted = InterruptFlag();
-  const absl::StatusOr<RunResult> result = Run(WithPauses(config, {}), surroundings);
+  const absl::StatusOr<RunResult> result = Run(PlainRun(config), surroundings);
   if (result.ok()) cause.unsupported = result->nodes[0].unsupported;
   return cause;
 }
 
 // Returns none if the run behaves differently when traced: a program can detect breakpoints.
-std::vector<ThreadEvent> Watch(const RunConfig& config, const FailureGate& failure) {
+std::vector<ThreadEvent> Watch(const RunConfig& config, const FailureGate& failure,
+                               std::vector<MachineEvent>* machine) {
   std::vector<ThreadEvent> events;
   RunSurroundings surroundings;
   surroundings.interrupted = InterruptFlag();
   surroundings.watch = [&](const ThreadEvent& event) { events.push_back(event); };
+  surroundings.varied = [&](const MachineEvent& event) { machine->push_back(event); };
   const absl::StatusOr<RunResult> result = Run(config, surroundings);
   if (!result.ok() || !failure.IsIn(Summarize(config, *result))) return {};
   // A thread that was paused inside a runtime is attributed to the line that it runs next.
@@ -87,24 +134,32 @@ absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, bool 
     trials->Once(config).IgnoreError();  // saves the start
   }
   const FailureGate& failure = shrinker->failure();
-  FoundPauses found{WithPauses(config, {}), shrinker->trial().summary, {}};
-  const absl::StatusOr<Trial> plain = trials->Required(found.smallest);
-  if (!plain.ok()) return plain.status();
-  if (failure.IsIn(plain->summary)) {
+  FoundPauses found{PlainRun(config), shrinker->trial().summary, {}};
+  // The plain machine has another start than the snapshot, so the cheaper run comes first.
+  bool fails_anyway = true;
+  for (const RunConfig& simpler : {WithPauses(config, {}), found.smallest}) {
+    if (!fails_anyway) break;
+    fails_anyway = false;
+    const auto check = [&](size_t, const Trial& run) { return fails_anyway = failure.IsIn(run.summary); };
+    trials->RunEach(1, [&](size_t) { return simpler; }, {.wants_details = true}, check, true);
+  }
+  if (!trials->failure().ok()) return trials->failure();
+  if (!fails_anyway) shrinker->Shrink();
+  const std::vector<Decision> machine = MachineOf(shrinker->trial());
+  if (fails_anyway || shrinker->size().pauses + machine.size() == 0) {
     found.cause.pauses = WhatElseDecides(config, failure, others_pass, trials);
     return found;
   }
-  shrinker->Shrink();
-  found.smallest = WithPauses(shrinker->Result(), PausesIn(shrinker->trial()));
+  found.smallest = WithMachine(WithPauses(shrinker->Result(), PausesIn(shrinker->trial())), machine);
   PauseCause& cause = found.cause.pauses.emplace();
   cause.directory = TestDirectoryOf(config);
-  cause.is_smallest = shrinker->is_finished() && shrinker->size().pauses <= kMaxShortenedPauses;
-  cause.events = Watch(found.smallest, failure);
+  cause.is_smallest = shrinker->is_finished() && shrinker->size().pauses + machine.size() <= kMaxShortenedPauses;
+  cause.events = Watch(found.smallest, failure, &cause.machine);
   return found;
 }
 
 bool FailsOnlyWithBreakpoints(const RunConfig& config) {
-  const RunConfig without_pauses = WithPauses(config, {});
+  const RunConfig without_pauses = PlainRun(config);
   RunSurroundings surroundings;
   surroundings.interrupted = InterruptFlag();
   const absl::StatusOr<RunResult> with = Run(without_pauses, surroundings);

@@ -136,10 +136,15 @@ void Shrinker::Shrink() {
           {"delays", RemoveDelays}});
     if (RankOf(best_, size_) < before) Repeat({steps, calm});
   }
+  if (!has_steps) once({{"properties", ResetProperties}});
   once({{"longest pause", TryLongestPauses}, {"pauses", RemovePauses}});
+  const size_t machine = MachineOf(trial_).size();
+  if (machine > 0) once({{"machine", ResetMachine}});
+  if (MachineOf(trial_).size() < machine && size_.pauses > 1) once({{"pauses", RemovePauses}});
   const size_t pauses = size_.pauses;
   once({{"pause sites", RemovePauseSites}, {"single pause", TrySinglePauses}});
   if (size_.pauses < pauses) once({{"pauses", RemovePauses}});
+  if (!MachineOf(trial_).empty()) once({{"machine", ResetMachine}});
   if (has_steps) {
     once({{"simpler faults", SimplifyFaults}, {"arguments", LowerArguments},
           {"thresholds", FindThresholds}, {"overlaps", SeparateFaults}, {"round times", SeparateAndRound},

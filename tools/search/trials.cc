@@ -218,6 +218,13 @@ void Trials::CheckStart(const RunConfig& config, const TrialRequest& request) {
   has_shared_ = has_shared_ || saves_starts_;
 }
 
+const Trial* Trials::RunHere(const RunConfig& config, const RunSurroundings& surroundings) {
+  AllowedCores();
+  const std::string reply = RunTrial(config, surroundings, {.describe = describe, .lines = lines});
+  Unpin();
+  return Interrupted() ? nullptr : Finish({config, CacheKeyOf(config), nullptr}, {.line = reply});
+}
+
 void Trials::ShareUncheckedStart(const RunConfig& config) {
   if (ProbeSnapshots() == 0 && SaveStart(config, {.describe = describe, .lines = lines})) has_shared_ = true;
 }

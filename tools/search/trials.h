@@ -66,6 +66,8 @@ class Trials {
   absl::StatusOr<Trial> Required(const RunConfig& config, FailureLocator locate = nullptr);
   // The same, and the trial has the run's script.
   absl::StatusOr<Trial> RequiredWithScript(const RunConfig& config);
+  // One run in this process, so that `surroundings` can observe it. Returns nullptr if the run has no result.
+  const Trial* RunHere(const RunConfig& config, const RunSurroundings& surroundings);
   // The first of `count` candidates that `wanted` accepts.
   std::optional<size_t> First(size_t count, Make make, absl::FunctionRef<bool(const Trial& trial)> wanted);
   // The first candidate that has the failure, with its details.

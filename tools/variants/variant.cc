@@ -33,6 +33,9 @@ bool IsOfDelayedThread(const Decision& decision) {
 
 RunConfig WithoutPauses(RunConfig config) {
   std::erase_if(config.overrides, IsOfDelayedThread);
+  // Fresh seeds draw their machine, except for the properties that the failure needed.
+  std::erase_if(config.overrides,
+                [](const Decision& each) { return each.kind == kMachineKind && each.key == kAnyKey; });
   config.has_aimed_pauses = false;
   return config;
 }

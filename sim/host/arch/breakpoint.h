@@ -32,6 +32,8 @@ std::optional<DisplacedCode> Displace(absl::Span<const uint8_t> code, uint64_t a
 void SetInstruction(uint64_t address, Registers* regs);
 void SetStack(uint64_t address, Registers* regs);
 uint64_t FramePointer(const Registers& regs);
+// Unwinds a function that has no frame, to the call instruction of its caller.
+void UnwindLeaf(uint64_t top_of_stack, Registers* regs);
 // The register in which Go code keeps the address of the running goroutine.
 uint64_t GoroutineRegister(const Registers& regs);
 

@@ -80,7 +80,8 @@ struct CallDesk {
   uint32_t digested_left;  // calls until the thread yields, if other threads wait
   uint32_t empty_polls_left;
   bool others_wait;
-  bool starts;  // a digested call changes what the next read of a clock costs
+  bool starts;       // a digested call changes what the next read of a clock costs
+  bool has_network;  // another socket changes nothing for gyre, and no process id needs translation
   bool may_use_sockets;
   bool may_name_sockets;  // a send may have to give its socket a name first
   bool may_poll;

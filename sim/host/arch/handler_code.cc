@@ -6,8 +6,12 @@
 // memory only where the kernel has just done so. None of its system calls can block or raise a signal.
 #include <fcntl.h>
 #include <linux/futex.h>
+#include <linux/netlink.h>
 #include <linux/openat2.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -29,7 +33,8 @@
 // loop around such a call must take the same steps whether the fast path is enabled or not (compute/endless_loop.cc).
 #define HANDLED_CALLS                                                                                              \
   SYS_futex, SYS_read, SYS_write, SYS_epoll_pwait, SYS_close, SYS_fstat, SYS_getdents64, SYS_mmap, SYS_newfstatat, \
-      SYS_openat, SYS_ppoll, SYS_readv, SYS_timerfd_settime
+      SYS_openat, SYS_ppoll, SYS_readv, SYS_timerfd_settime, SYS_recvfrom, SYS_recvmsg, SYS_sendto, SYS_socket,    \
+      SYS_epoll_ctl, SYS_getsockopt, SYS_ioctl, SYS_setsockopt, SYS_shutdown
 #define AS_TEXT(...) #__VA_ARGS__
 #define EXPANDED_AS_TEXT(...) AS_TEXT(__VA_ARGS__)
 #define IN_HANDLER [[gnu::always_inline]] inline
@@ -139,11 +144,11 @@ IN_HANDLER bool Read(SavedCall& call) {
   if ((static_cast<int>(fd) == 0 && Desk().stdin_is_first) || !IsPlainTransfer(call)) return false;
   if (S_ISREG(Status().st_mode)) return ReadFile(call);
   const bool is_pipe = S_ISFIFO(Status().st_mode);
-  if (!is_pipe && !(S_ISSOCK(Status().st_mode) && Desk().may_use_sockets && IsNonBlocking(fd))) return false;
+  if (!is_pipe && !(S_ISSOCK(Status().st_mode) && Desk().may_use_sockets)) return false;
   const int events = EventsOf(fd, POLLIN);
   if ((events & POLLNVAL) != 0) return false;
   if (events != 0) return Done(call, PassThrough(call), Kind::kMade, is_pipe);
-  return HasEmptyPollBudget() && (!is_pipe || IsNonBlocking(fd)) && DoneEmptyPoll(call, PassThrough(call), is_pipe);
+  return HasEmptyPollBudget() && IsNonBlocking(fd) && DoneEmptyPoll(call, PassThrough(call), is_pipe);
 }
 
 IN_HANDLER bool ReadVector(SavedCall& call) {
@@ -158,6 +163,18 @@ IN_HANDLER bool HasInternetPeer(uint64_t fd) {
          (family == AF_INET || family == AF_INET6);
 }
 
+// A writable socket accepts PIPE_BUF bytes without blocking.
+IN_HANDLER bool Send(SavedCall& call, uint64_t flags) {
+  const uint64_t fd = call.args[0];
+  if (Desk().may_name_sockets && !HasInternetPeer(fd)) return false;
+  const bool may_block = (flags & MSG_DONTWAIT) == 0 && !IsNonBlocking(fd);
+  const int events = EventsOf(fd, POLLOUT);
+  if ((events & POLLNVAL) != 0 || (may_block && (events != POLLOUT || call.args[2] > PIPE_BUF))) return false;
+  const int64_t result = Gate(SYS_sendto, fd, call.args[1], call.args[2], flags | MSG_NOSIGNAL);
+  // A broken connection stays broken, and the slow path raises SIGPIPE.
+  return result != -EPIPE && Done(call, result, Kind::kMade, true);
+}
+
 IN_HANDLER bool Write(SavedCall& call) {
   const uint64_t fd = call.args[0];
   if (static_cast<int>(fd) <= 2 || !Desk().may_use_sockets || !IsPlainTransfer(call)) return false;
@@ -166,11 +183,46 @@ IN_HANDLER bool Write(SavedCall& call) {
     return call.args[2] <= PIPE_BUF && EventsOf(fd, POLLOUT) == POLLOUT &&
            Done(call, PassThrough(call), Kind::kMade, true);
   }
-  if (!S_ISSOCK(Status().st_mode) || !IsNonBlocking(fd)) return false;
-  if ((Desk().may_name_sockets && !HasInternetPeer(fd)) || (EventsOf(fd, POLLOUT) & POLLNVAL) != 0) return false;
-  const int64_t result = Gate(SYS_sendto, fd, call.args[1], call.args[2], MSG_DONTWAIT | MSG_NOSIGNAL);
-  // A broken connection stays broken, and the slow path raises SIGPIPE.
-  return result != -EPIPE && Done(call, result, Kind::kMade, true);
+  return S_ISSOCK(Status().st_mode) && Send(call, 0);
+}
+
+IN_HANDLER bool Receive(SavedCall& call, uint64_t flags) {
+  if ((static_cast<int>(flags) & ~(MSG_DONTWAIT | MSG_PEEK | MSG_CMSG_CLOEXEC)) != 0) return false;
+  const int events = EventsOf(call.args[0], POLLIN);
+  return events != 0 && (events & POLLNVAL) == 0 && Done(call, PassThrough(call), Kind::kMade, true);
+}
+
+IN_HANDLER bool MakeSocket(SavedCall& call) {
+  const auto family = static_cast<int>(call.args[0]);
+  const int type = static_cast<int>(call.args[1]) & ~(SOCK_CLOEXEC | SOCK_NONBLOCK);
+  const auto protocol = static_cast<int>(call.args[2]);
+  const bool is_tcp = type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP);
+  const bool is_internet =
+      (family == AF_INET || family == AF_INET6) && (is_tcp || (type == SOCK_DGRAM && protocol == 0));
+  const bool is_netlink = family == AF_NETLINK && protocol == NETLINK_ROUTE && Desk().may_name_sockets;
+  return (is_internet || is_netlink) && Done(call, PassThrough(call), Kind::kMade);
+}
+
+// Whether the call sets or reads an option that gyre leaves to the kernel.
+IN_HANDLER bool IsPlainOption(const SavedCall& call) {
+  if (call.nr_or_result == SYS_ioctl) return call.args[1] == FIONBIO;
+  if (call.nr_or_result == SYS_getsockopt) return call.args[1] == SOL_SOCKET && call.args[2] == SO_ERROR;
+  return call.args[1] == IPPROTO_TCP && call.args[2] == TCP_NODELAY;
+}
+
+IN_HANDLER bool UseSocket(SavedCall& call) {
+  const int64_t nr = call.nr_or_result;
+  if (!Desk().has_network || !Desk().may_use_sockets) return false;
+  if (nr == SYS_socket) return MakeSocket(call);
+  const uint64_t fd = nr == SYS_epoll_ctl ? call.args[2] : call.args[0];
+  if (static_cast<int>(fd) <= 2 || !LookAt(fd) || !S_ISSOCK(Status().st_mode)) return false;
+  if (nr == SYS_recvfrom || nr == SYS_recvmsg) return Receive(call, nr == SYS_recvmsg ? call.args[2] : call.args[3]);
+  if (nr == SYS_sendto) {
+    return call.args[4] == 0 && (call.args[3] & ~uint64_t{MSG_DONTWAIT | MSG_NOSIGNAL}) == 0 &&
+           Send(call, call.args[3]);
+  }
+  const bool may_ready = nr == SYS_epoll_ctl || nr == SYS_shutdown;
+  return (may_ready || IsPlainOption(call)) && Done(call, PassThrough(call), Kind::kMade, may_ready);
 }
 
 // A poll that has found something: it costs time only if it would not have waited.
@@ -348,7 +400,9 @@ IN_HANDLER bool MapCode(SavedCall& call) {
 bool PassesGate(uint64_t nr) {
   constexpr uint64_t kCalls[] = {SYS_close,       SYS_epoll_pwait, SYS_fstat,      SYS_futex,           SYS_getdents64,
                                  SYS_getpeername, SYS_mmap,        SYS_newfstatat, SYS_openat2,         SYS_ppoll,
-                                 SYS_read,        SYS_readv,       SYS_sendto,     SYS_timerfd_settime, SYS_write};
+                                 SYS_read,        SYS_readv,       SYS_sendto,     SYS_timerfd_settime, SYS_write,
+                                 SYS_epoll_ctl,   SYS_getsockopt,  SYS_ioctl,      SYS_recvfrom,        SYS_recvmsg,
+                                 SYS_setsockopt,  SYS_shutdown,    SYS_socket};
   return std::find(std::begin(kCalls), std::end(kCalls), nr) != std::end(kCalls);
 }
 
@@ -373,6 +427,7 @@ extern "C" [[gnu::used, gnu::section("gyre_handler"), gnu::visibility("hidden")]
   if (nr == SYS_futex) return Wake(call);
   if (nr == SYS_openat) return OpenMissingFile(call);
   if (nr == SYS_mmap) return MapCode(call);
+  if (nr != SYS_fstat && nr != SYS_newfstatat) return UseSocket(call);
   return nr == SYS_newfstatat && (call.args[3] & AT_EMPTY_PATH) == 0 ? StatInUsr(call) : Fstat(call);
 }
 

@@ -70,6 +70,8 @@ std::optional<TrapSite> ReadMark(absl::Span<const uint8_t> code);
 
 // The instruction that `code` begins with, if it reads the counter and can be made to fault: prctl(2), PR_SET_TSC.
 std::optional<TrapSite> ReadCounterInstruction(absl::Span<const uint8_t> code);
+// Whether these four bytes end with the instruction by which a spin loop announces itself.
+bool EndsWithSpinHint(uint32_t code);
 // Reads this machine's counter.
 void ReadCounter();
 // Its name, in the words of the processor's manual.

@@ -105,7 +105,6 @@ constexpr CallRow kOthers[] = {
     ALLOW(getuid, kOwn),
     ALLOW(getxattr, kFiles),
     FORBID(init_module),
-    ALLOW(inotify_add_watch, kOwn),
     ALLOW(inotify_rm_watch, kOwn),
     REFUSE(io_pgetevents, ENOSYS, kNoSuch),
     REFUSE(io_uring_enter, ENOSYS, kNoSuch),

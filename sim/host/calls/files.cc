@@ -64,6 +64,16 @@ struct Opening {
   OpenedPath opened;
 };
 
+void ShowStatus(NodeState& node, int stand_in, const struct stat& shown) {
+  const timespec times[2] = {shown.st_atim, shown.st_mtim};
+  struct stat real;
+  if (futimens(stand_in, times) != 0 || fstat(stand_in, &real) != 0) return;
+  NoteVirtualTime(node, FromTimespec(shown.st_mtim));
+  PrivateFile& file = FileOf(node, real);
+  file.number = shown.st_ino;
+  file.times.status_changed = FromTimespec(shown.st_ctim);
+}
+
 // Makes the stand-in with that content and lets the open find it instead. The path is put back and the stand-in
 // removed at the call's exit.
 Outcome OpenInstead(Call& call, const Opening& opening, const std::string& content) {
@@ -73,6 +83,8 @@ Outcome OpenInstead(Call& call, const Opening& opening, const std::string& conte
   if (!file.valid() && unlink(outside.c_str()) == 0) file = ScopedFd(make());
   const bool written = file.valid() && write(file.get(), content.data(), content.size()) ==
                                            static_cast<ssize_t>(content.size());
+  if (const auto shown = StatusOfResolverFile(call.node, opening.opened.name))
+    ShowStatus(call.node, file.get(), *shown);
   if (written && LendPath(call, opening.slot, opening.path, call.node.stand_in)) {
     return PassThen(call, [outside](Call&) { unlink(outside.c_str()); });
   }

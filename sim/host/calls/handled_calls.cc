@@ -31,6 +31,7 @@
 #include "sim/host/code/handler_planting.h"
 #include "sim/host/disk/disk.h"
 #include "sim/host/network/node_network.h"
+#include "sim/host/network/packet_barrier.h"
 #include "sim/host/tracee/deadlines.h"
 
 namespace gyre {
@@ -73,6 +74,16 @@ bool MayBeHandled(const Call& call) {
     case SYS_readv:
     case SYS_timerfd_settime:
       return true;
+    case SYS_epoll_ctl:
+    case SYS_getsockopt:
+    case SYS_ioctl:
+    case SYS_recvfrom:
+    case SYS_recvmsg:
+    case SYS_sendto:
+    case SYS_setsockopt:
+    case SYS_shutdown:
+    case SYS_socket:
+      return call.node.network != nullptr;
     case SYS_mmap:
       return call.args[2] == (PROT_READ | PROT_EXEC);
     case SYS_openat:
@@ -163,6 +174,7 @@ void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
   desk->others_wait = !node.run_queue.empty() || node.probe_needed;
   desk->starts = node.clock.may_be_cheap();
   desk->may_use_sockets = node.network == nullptr || node.network->lost.empty();
+  desk->has_network = node.network != nullptr && node.pid_namespace && !KernelDefersPackets();
   desk->may_name_sockets = node.names_at_send;
   const bool may_get_busy = thread.busy_polls + CallDesk::kMaxCalls >= VirtualClock::kPollsUntilBusy;
   desk->may_poll = !process.polled_stdin && !HasTimerfdsToShow(node) && !may_get_busy;

@@ -163,7 +163,7 @@ Outcome WithVirtualNow(Call& call) {
   timespec times[2] = {{0, UTIME_NOW}, {0, UTIME_NOW}};
   if (given != 0 && (argument.form != TimeForm::kNanoseconds || !ReadValue(call.pid(), given, &times))) return Pass();
   if (times[0].tv_nsec != UTIME_NOW && times[1].tv_nsec != UTIME_NOW) return Pass();
-  const timespec now = ToTimespec(call.node.clock.Value(CLOCK_REALTIME));
+  const timespec now = ToTimespec(call.node.clock.FileTime());
   for (timespec& time : times) {
     if (time.tv_nsec == UTIME_NOW) time = now;
   }

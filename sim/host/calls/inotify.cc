@@ -1,19 +1,31 @@
 // inotify(7): its events hold numbers that the kernel counts for the whole machine.
 #include "sim/host/calls/inotify.h"
 
+#include <fcntl.h>
 #include <sys/inotify.h>
 
 #include <algorithm>
+#include <climits>
 #include <cstring>
 #include <string>
 #include <vector>
 
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/transfer.h"
+#include "sim/host/files/paths.h"
 #include "sim/host/tracee/descriptors.h"
 
 namespace gyre {
 namespace {
+
+Outcome OnAddWatch(Call& call) {
+  constexpr size_t kMaxWatchedPaths = 10'000;  // a snapshot declines a watch on any further path
+  std::string path;
+  if (call.node.watched_paths.size() < kMaxWatchedPaths && ReadString(call.pid(), call.args[1], PATH_MAX, &path)) {
+    call.node.watched_paths.insert(AbsolutePath(call.node, *call.thread.process, AT_FDCWD, path));
+  }
+  return Pass();
+}
 
 Outcome OnInotify(Call& call) {
   call.node.has_inotify = true;
@@ -57,6 +69,7 @@ Outcome ReadInotify(Call& call) { return PassThen(call, NumberRenames); }
 
 absl::Span<const CallRow> InotifyCalls() {
   static constexpr CallRow kRows[] = {
+      UNDIGESTED(inotify_add_watch, OnAddWatch, "a snapshot needs the path"),
       TRAP(inotify_init, OnInotify, "marks its descriptor: cookies of its events are the machine's"),
       TRAP(inotify_init1, OnInotify, "marks its descriptor: cookies of its events are the machine's"),
   };

@@ -22,6 +22,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "sim/base/concat.h"
 #include "sim/host/calls/call_row.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
@@ -204,10 +205,17 @@ std::optional<Outcome> ListSorted(Call& call, const struct stat& status) {
   if (position == 0 || !node.listings.contains(key)) {
     std::optional<std::vector<Entry>> entries = ReadSorted(directory.get());
     if (!entries.has_value()) return std::nullopt;
+    const auto is_dots = [](const Entry& entry) { return NameOf(entry) == "." || NameOf(entry) == ".."; };
+    const auto known = node.files.find({status.st_dev, status.st_ino});
     // An ascending order of the node's own files would hide the bug of a program that forgets to sort them.
     if (status.st_dev == node.volume_device) {
-      const auto is_dots = [](const Entry& entry) { return NameOf(entry) == "." || NameOf(entry) == ".."; };
       std::reverse(std::stable_partition(entries->begin(), entries->end(), is_dots), entries->end());
+    }
+    // ext4 lists by a hash of the name, which each file system salts differently.
+    if (const int64_t salt = known == node.files.end() ? 0 : known->second.listing_salt.value_or(0); salt != 0) {
+      std::ranges::stable_sort(*entries, {}, [&](const Entry& entry) {
+        return is_dots(entry) ? 0 : Draw(static_cast<uint64_t>(salt), ToStd(NameOf(entry)), 0).Next();
+      });
     }
     node.listings[key] = {*std::move(entries), lseek(directory.get(), 0, SEEK_CUR)};
   }

@@ -153,7 +153,7 @@ void TellParent(NodeState& node, const Process& process) {
 }  // namespace
 
 void StopProcess(NodeState& node, Process& process, int signal) {
-  if (process.stopped || !process.alive) return;
+  if (process.stopped || !process.alive || process.is_dying) return;
   process.stopped = true;
   process.stop_news = signal;
   process.continue_news = false;
@@ -161,7 +161,7 @@ void StopProcess(NodeState& node, Process& process, int signal) {
 }
 
 void ContinueProcess(NodeState& node, Process& process) {
-  if (!process.stopped || !process.alive) return;
+  if (!process.stopped || !process.alive || process.is_dying) return;
   process.stopped = false;
   process.stop_news = 0;
   process.continue_news = true;

@@ -217,6 +217,8 @@ Outcome SendTo(Call& call, int signal, std::vector<Process*> processes, Thread* 
   if (signal <= 0 || signal > kLastSignal || (processes.empty() && thread == nullptr)) return Pass();
   const bool hits_process = signal == SIGSTOP || signal == SIGCONT || signal == SIGKILL;
   if (thread != nullptr && hits_process) processes = {thread->process};
+  const auto is_dying = [](const Process* process) { return process->is_dying; };
+  if (hits_process && std::ranges::all_of(processes, is_dying)) return Return(0);
   if (signal == SIGSTOP) {
     // The kernel's own stop would be a second one beside ptrace's: the node's is made by giving no turns.
     for (Process* process : processes) StopProcess(call.node, *process, signal);

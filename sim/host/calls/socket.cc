@@ -15,6 +15,7 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <numeric>
 #include <vector>
 
 #include "absl/strings/match.h"
@@ -191,9 +192,11 @@ std::optional<sockaddr_storage> RedirectPublished(Call& call, int fd, NamedAddre
   return address;
 }
 
+constexpr uint16_t kPortCount = kLastPort - kFirstPort + 1;
+
 uint16_t NextPort(NodeState& node) {
   const uint16_t port = node.next_port;
-  node.next_port = port == kLastPort ? kFirstPort : static_cast<uint16_t>(port + 1);
+  node.next_port = static_cast<uint16_t>(kFirstPort + (port - kFirstPort + node.port_stride) % kPortCount);
   return port;
 }
 
@@ -431,7 +434,8 @@ Outcome OnConnect(Call& call) {
   std::string text;
   const Reach reach = ReachOf(call, to, &text);
   if (call.node.spec->command.has_value() && call.node.connects.size() < kMostNoted) call.node.connects.insert(text);
-  if (const auto refused = RefuseOutside(call, "connect to", to)) return *refused;
+  const bool is_inside = reach == Reach::kNode || (reach == Reach::kPeers && !call.node.network_failed);
+  if (const auto refused = is_inside ? std::nullopt : RefuseOutside(call, "connect to", to)) return *refused;
   const int fd = static_cast<int>(call.args[0]);
   const std::optional<sockaddr_storage> redirected = RedirectPublished(call, fd, to);
   if (reach == Reach::kNode) RefreshPortGroups(call.node);
@@ -537,6 +541,14 @@ constexpr CallRow GetsName(int nr, const char* name) {
 constexpr char kFamily[] = "leaves the node, or reveals the kernel's chance and clock";
 
 }  // namespace
+
+// The stride visits every port before it repeats one, so no connection meets a port that would be in TIME_WAIT.
+void ScatterPorts(NodeState& node, uint64_t salt) {
+  if (salt == 0) return;
+  node.next_port = static_cast<uint16_t>(kFirstPort + salt % kPortCount);
+  node.port_stride = static_cast<uint16_t>(salt / kPortCount % kPortCount);
+  while (std::gcd(node.port_stride, kPortCount) != 1) ++node.port_stride;
+}
 
 absl::Span<const CallRow> SocketCalls() {
   static constexpr CallRow kRows[] = {

@@ -11,4 +11,7 @@ namespace gyre {
 std::optional<Outcome> PrepareSend(Call& call, int fd);
 inline constexpr int kPassPidfd = 76;  // SO_PASSPIDFD, which is younger than some headers
 
+// Assigns free ports in an order that follows from `salt`. With 0 they stay consecutive.
+void ScatterPorts(NodeState& node, uint64_t salt);
+
 }  // namespace gyre

@@ -27,6 +27,7 @@
 #include "sim/host/files/cgroup_files.h"
 #include "sim/host/files/file_status.h"
 #include "sim/host/files/mount_plan.h"
+#include "sim/host/files/name_files.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/reserved_room.h"
@@ -230,6 +231,12 @@ Outcome OnStat(Call& call) {
   std::string path;
   if (wanted.path != 0 && !ReadString(call.pid(), wanted.path, kPathSize, &path)) return Pass();
   if (path == "/etc/hosts" && HaveNamesChanged(call.node.spec->container.has_value())) return StatChangedHosts(call);
+  const bool is_plain = call.nr != SYS_statx && wanted.flags == 0 && !call.thread.process->changed_root;
+  if (std::optional<struct stat> status = is_plain ? StatusOfResolverFile(call.node, path) : std::nullopt) {
+    const bool is_in_dev = call.node.stand_in.starts_with("/dev/");
+    status->st_dev = DeviceOf(call.node, is_in_dev ? DeviceAt(call.node, "/dev") : call.node.volume_device);
+    return Return(WriteValue(call.pid(), wanted.result, *status) ? 0 : -EFAULT);
+  }
   // Some runtimes ask for stdin's kind before each read. Nothing of its pipe changes that a node may see.
   const bool is_fstat =
       call.nr == SYS_fstat || (call.nr == SYS_newfstatat && path.empty() && wanted.flags == AT_EMPTY_PATH);

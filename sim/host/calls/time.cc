@@ -14,6 +14,7 @@
 
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/go_runtime.h"
+#include "sim/host/calls/time.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/tracee/cpu_time.h"
 
@@ -42,7 +43,8 @@ Outcome OnClockGettime(Call& call) {
 Outcome OnClockGetres(Call& call) {
   if (!ValueOfClock(call, static_cast<int>(call.args[0])).has_value()) return Return(-EINVAL);
   if (call.args[1] == 0) return Return(0);
-  return Return(WriteValue(call.pid(), call.args[1], timespec{0, 1}) ? 0 : -EFAULT);
+  const timespec resolution = ToTimespec(call.node.clock.Resolution(static_cast<int>(call.args[0])));
+  return Return(WriteValue(call.pid(), call.args[1], resolution) ? 0 : -EFAULT);
 }
 
 Outcome OnGettimeofday(Call& call) {
@@ -173,6 +175,13 @@ Outcome OnSchedYield(Call& call) {
 constexpr char kClock[] = "virtual time";
 
 }  // namespace
+
+std::optional<int> ClockReadBy(const Call& call) {
+  if (call.nr == SYS_gettimeofday || call.nr == SYS_time) return CLOCK_REALTIME;
+  const auto clock = static_cast<int>(call.args[0]);
+  if (call.nr != SYS_clock_gettime || IsCpuClock(clock) || !IsKnownClock(clock)) return std::nullopt;
+  return clock;
+}
 
 absl::Span<const CallRow> TimeCalls() {
   static constexpr CallRow kRows[] = {

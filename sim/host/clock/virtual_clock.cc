@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <utility>
 
 namespace gyre {
 namespace {
@@ -26,6 +27,8 @@ constexpr uint64_t kPollsUntilDone = 16;
 constexpr int64_t kMonitorGrowth = 4;
 constexpr int64_t kLongestMonitorSleep = 10'000'000;
 
+bool IsAmong(int64_t clocks, int clock) { return clock >= 0 && clock <= CLOCK_TAI && (clocks >> clock & 1) != 0; }
+
 }  // namespace
 
 int64_t FromTimespec(const timespec& time) {
@@ -38,16 +41,22 @@ timespec ToTimespec(int64_t ns) {
   return {(ns - rest) / kSecond, rest};
 }
 
+int64_t VirtualClock::Offset(int clock) const { return IsAmong(kWallClocks, clock) ? page->realtime : page->monotonic; }
+
+int64_t VirtualClock::Resolution(int clock) const { return IsAmong(kCoarseClocks, clock) ? coarse_tick_ : 1; }
+
 int64_t VirtualClock::Value(int clock) const {
-  switch (clock) {
-    case CLOCK_REALTIME:
-    case CLOCK_REALTIME_COARSE:
-    case CLOCK_TAI:
-    case CLOCK_REALTIME_ALARM:
-      return page->realtime + now();
-    default:
-      return page->monotonic + now();
-  }
+  return Offset(clock) + now() - (now() + coarse_phase_) % Resolution(clock);
+}
+
+void VirtualClock::SetCoarseTick(int64_t tick, int64_t phase) {
+  coarse_tick_ = tick;
+  coarse_phase_ = phase;
+  StopReadsOf(0);
+}
+
+void VirtualClock::StopReadsOf(int64_t clocks) {
+  page->served = kPageClocks & ~clocks & ~(coarse_tick_ > 1 ? kCoarseClocks : 0);
 }
 
 int64_t VirtualClock::DeadlineAfter(int64_t duration) const {
@@ -83,7 +92,8 @@ void VirtualClock::SetRate() {
 
 void VirtualClock::TickForRead() {
   SetRate();
-  page->now += page->ReadCost();
+  page->now += next_read_cost > 0 ? std::exchange(next_read_cost, 0) : page->ReadCost();
+  ++page->reads;
   if (reads_to_stop_ > 0) --reads_to_stop_;
   SetRate();
 }

@@ -11,6 +11,11 @@ namespace gyre {
 
 inline constexpr int64_t kNever = INT64_MAX;
 inline constexpr int64_t kSecond = 1'000'000'000;
+inline constexpr int64_t kMillisecond = kSecond / 1000;
+// Sets of clocks, with bit n for the clock id n.
+inline constexpr int64_t kPageClocks = 0x8f3;
+inline constexpr int64_t kWallClocks = 0x921;
+inline constexpr int64_t kCoarseClocks = 0x060;
 // The unit of times(2) and of /proc.
 inline constexpr int64_t kClockTick = kSecond / 100;
 // 2030-01-01T00:00:00Z; and 1000 s, alike on all nodes.
@@ -45,6 +50,8 @@ struct ClockPage {
   int64_t processor = 0;        // that the running thread is on
   int64_t spread = kReadSpread;
   int64_t work_left = 1;        // counted operations until the running thread stops (compute/work_counter.h)
+  int64_t served = kPageClocks;  // a read of any other clock makes the real call
+  uint32_t trapped_reads = 0;   // ThreadWork::trapped_reads of the running thread (arch/counter_detour.h)
 
   // The time that the next read adds to `now`.
   int64_t ReadCost() const;
@@ -70,7 +77,12 @@ class VirtualClock {
   int64_t now() const { return page->now; }
   // The clock's current value, and its offset from L. `clock` is an id as in clock_gettime(2), but not of a CPU clock.
   int64_t Value(int clock) const;
-  int64_t Offset(int clock) const { return Value(clock) - now(); }
+  int64_t Offset(int clock) const;
+  int64_t Resolution(int clock) const;
+  // The time that a changed file gets.
+  int64_t FileTime() const { return Value(CLOCK_REALTIME_COARSE); }
+  // Coarse clocks advance only when L plus `phase` is a multiple of `tick`.
+  void SetCoarseTick(int64_t tick, int64_t phase);
   // Deadlines on L: `duration` from now, or when the clock shows `absolute`.
   int64_t DeadlineAfter(int64_t duration) const;
   Deadline DeadlineAt(int clock, int64_t absolute) const;
@@ -98,6 +110,9 @@ class VirtualClock {
   int64_t MonitorSleep(int64_t span, uint64_t calls);
   // The next reads, so many at least, make calls, which stop.
   void StopReads(int64_t count);
+  // All reads of this set of clocks stop, until the next call of this function.
+  void StopReadsOf(int64_t clocks);
+  bool IsReadWithinLimit() const { return now() + page->ReadCost() < page->limit; }
   // L moves by work that was counted.
   void AddWork(int64_t span);
 
@@ -120,9 +135,12 @@ class VirtualClock {
   int64_t turn_end = kNever;      // where the running thread gives way to others, if it reads clocks until then
   int64_t next_signal = kNever;   // the earliest deadline of a timer that sends a signal
   bool has_leads = true;          // a deadline may be due before L comes to it (Arming::lead)
+  int64_t next_read_cost = 0;     // of the read that has stopped; 0: the usual cost
   bool has_page = true;           // reads are served from the page
 
  private:
+  int64_t coarse_tick_ = 1;
+  int64_t coarse_phase_ = 0;
   int64_t reads_to_stop_ = 0;
   int64_t cheap_until_ = 0;
   int64_t cheap_in_row_until_ = 0;

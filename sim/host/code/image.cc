@@ -27,6 +27,7 @@
 #include "sim/host/arch/cpu_model.h"
 #include "sim/host/arch/instructions.h"
 #include "sim/host/code/counter_fault.h"
+#include "sim/host/code/handler_planting.h"
 #include "sim/host/code/jit_code.h"
 #include "sim/host/code/trap_site_files.h"
 #include "sim/host/code/vdso_page.h"
@@ -127,7 +128,7 @@ std::vector<Elf64_auxv_t> AuxiliaryVectorAt(pid_t pid, uint64_t at) {
 
 // Newer kernels pass more entries, which would move every address on the stack. This removes them, and puts the start
 // of the stack where it would be without them. `*at` is the address of the vector, and is updated.
-std::vector<Elf64_auxv_t> RemoveNewEntries(Thread& thread, uint64_t* at) {
+std::vector<Elf64_auxv_t> RemoveNewEntries(const NodeState& node, Thread& thread, uint64_t* at) {
   constexpr uint64_t kAlignment = 16;
   const pid_t pid = thread.process->pid;
   std::vector<Elf64_auxv_t> entries = AuxiliaryVectorAt(pid, *at);
@@ -140,12 +141,14 @@ std::vector<Elf64_auxv_t> RemoveNewEntries(Thread& thread, uint64_t* at) {
     const uint64_t type = entry.a_type;
     return type > AT_HWCAP2 && type != AT_EXECFN && type != AT_SYSINFO_EHDR && type != AT_MINSIGSTKSZ;
   });
-  const uint64_t start = (end - (entries.size() + 1) * sizeof(Elf64_auxv_t) - block.size()) & ~(kAlignment - 1);
+  const uint64_t top = end - AddressGap(node, *thread.process, "stack", PageSize());
+  const uint64_t start = (top - (entries.size() + 1) * sizeof(Elf64_auxv_t) - block.size()) & ~(kAlignment - 1);
   *at = start + block.size();
   block.append(reinterpret_cast<const char*>(entries.data()), entries.size() * sizeof(Elf64_auxv_t));
-  block.insert(0, start - old_start, '\0');
-  block.resize(end - old_start);
-  WriteMemory(pid, old_start, block.data(), block.size());
+  const uint64_t lowest = std::min(start, old_start);
+  block.insert(0, start - lowest, '\0');
+  block.resize(end - lowest);
+  WriteMemory(pid, lowest, block.data(), block.size());
   SetStack(start, &thread.regs);
   thread.regs.Write(thread.tid);
   return entries;
@@ -161,7 +164,7 @@ void RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
   if (!SkipToNull(pid, &at)) return;  // envp
   uint64_t headers = 0;
   uint64_t headers_count = 0;
-  for (Elf64_auxv_t entry : RemoveNewEntries(thread, &at)) {
+  for (Elf64_auxv_t entry : RemoveNewEntries(node, thread, &at)) {
     if (entry.a_type == AT_PHDR) headers = entry.a_un.a_val;
     if (entry.a_type == AT_PHNUM) headers_count = entry.a_un.a_val;
     if (entry.a_type == AT_SYSINFO_EHDR) {
@@ -255,6 +258,7 @@ bool EmulateInstruction(NodeState& node, Thread& thread, int signal) {
     site = CounterAt(process, address);
   } else if (const auto found = process.trap_sites.find(address); found != process.trap_sites.end()) {
     site = Unpack(found->second);
+    if (IsCounter(*site)) CountCounterTrap(node, thread, *site);
   } else {
     site = MarkedSite(process, address);
   }

@@ -34,6 +34,8 @@ namespace gyre {
 namespace {
 
 constexpr char kPageName[] = "clock";
+// Libraries must stay within jump range of the code that gyre maps above the dynamic loader.
+constexpr uint64_t kMaxGapPages = 4096;
 
 // The kernel's own mappings, by address: the data pages of the vDSO, and then its code at `image`.
 std::vector<Mapping> KernelMappings(pid_t pid, uint64_t image) {
@@ -46,10 +48,18 @@ std::vector<Mapping> KernelMappings(pid_t pid, uint64_t image) {
 void PadKernelMappings(NodeState& node, Thread& thread, uint64_t instruction, const std::vector<Mapping>& mappings) {
   constexpr uint64_t kPaddedPages = 32;
   constexpr uint64_t kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE;
-  const uint64_t start = mappings.back().end - kPaddedPages * PageSize();
+  const uint64_t pages = kPaddedPages + AddressGap(node, *thread.process, "mmap", kMaxGapPages);
+  const uint64_t start = mappings.back().end - pages * PageSize();
   if (start >= mappings.front().start) return;
   CallAtStart(node, thread, instruction, SYS_mmap,
               {start, mappings.front().start - start, PROT_NONE, kFlags, UINT64_MAX, 0});
+}
+
+void MoveHeap(NodeState& node, Thread& thread, uint64_t instruction) {
+  const uint64_t gap = AddressGap(node, *thread.process, "heap", kMaxGapPages / 8) * PageSize();
+  if (gap == 0) return;
+  const auto end = static_cast<uint64_t>(CallAtStart(node, thread, instruction, SYS_brk, {}));
+  CallAtStart(node, thread, instruction, SYS_brk, {end + gap, 0, 0, 0, 0, 0});
 }
 
 // From the exec event to the exit of the execve itself: there a thread can be given other registers.
@@ -110,6 +120,8 @@ bool PatchImage(NodeState& node, Thread& thread, uint64_t image) {
   if (!LeaveExec(node, thread)) return false;
   const SignalsBlocked blocked(thread.tid);
   PadKernelMappings(node, thread, instruction, mappings);
+  MoveHeap(node, thread, instruction);
+  thread.process->detours->call_instruction = instruction;
   thread.process->clock_page = MakePage(node, thread, instruction);
   return thread.process->clock_page != nullptr;
 }
@@ -121,6 +133,10 @@ void PrepareVdso(NodeState& node, Thread& thread, uint64_t entry, uint64_t image
   if (PatchImage(node, thread, image)) return ShowClock(node, thread);
   const uint64_t ignore = AT_IGNORE;
   WriteValue(thread.process->pid, entry, ignore);
+}
+
+uint64_t AddressGap(const NodeState& node, const Process& process, std::string_view region, uint64_t bound) {
+  return node.address_salt == 0 ? 0 : Draw(node.address_salt, region, process.address_space).Below(bound);
 }
 
 void ShowClock(NodeState& node, const Thread& thread) {

@@ -1,5 +1,5 @@
 // Single steps show the loop: when the registers are as they were, it has gone round once. That says little of a loop
-// that counts in memory, so all that the process can write is compared too, before and after a round. If that has not
+// that counts in memory, so the memory that it writes is compared too, before and after a round. If that has not
 // changed either, nothing will until somebody else changes it.
 //
 // Where the thread happened to be when it was interrupted follows from the wall clock. So it goes on to one certain
@@ -38,6 +38,7 @@
 #include "sim/base/probe.h"
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/data_flow.h"
+#include "sim/host/arch/instructions.h"
 #include "sim/host/arch/vdso_functions.h"
 #include "sim/host/compute/loop_counter.h"
 #include "sim/host/compute/watchdog.h"
@@ -248,6 +249,45 @@ Found SkipRounds(Stepper& stepper, const std::vector<uint64_t>& period, uint64_t
   return stepper.Step(period.size()) ? Found::kEndlessLoop : Found::kStop;
 }
 
+bool FollowsSpinHint(const Stepper& stepper) {
+  uint32_t code = 0;
+  return ReadValue(stepper.tid(), stepper.registers().instruction() - sizeof code, &code) && EndsWithSpinHint(code);
+}
+
+enum class Round : uint8_t { kSame, kOther, kUnknown, kStop };
+
+// Runs one round of `length` steps, and compares only the memory that it writes. That needs plain instructions.
+Round CompareWrites(Stepper& stepper, size_t length) {
+  const State start = stepper.state();
+  LoopValues before;
+  bool is_plain = true;
+  size_t steps = 0;
+  do {
+    const std::optional<DataFlow> flow = is_plain ? NextDataFlow(stepper) : std::nullopt;
+    is_plain = flow.has_value();
+    for (const Operand& written : flow.value_or(DataFlow()).writes) {
+      for (uint64_t at = written.at; at < written.at + written.size && at < kRegistersAt; ++at) {
+        if (!before.contains(at) && !ReadValue(stepper.tid(), at, &before[at])) is_plain = false;
+      }
+    }
+    if (!stepper.Step()) return Round::kStop;
+  } while (++steps < length && stepper.state() != start);
+  // The first round may have begun on the way into the loop.
+  if (steps != length || stepper.state() != start) return Round::kOther;
+  for (const auto& [at, value] : before) {
+    if (uint8_t now = 0; !ReadValue(stepper.tid(), at, &now) || now != value) return Round::kOther;
+  }
+  return is_plain ? Round::kSame : Round::kUnknown;
+}
+
+// A digest of all memory costs as much as the heap is large, so it is the last resort.
+Round CompareRound(const Thread& thread, Stepper& stepper, size_t length) {
+  if (const Round round = CompareWrites(stepper, length); round != Round::kUnknown) return round;
+  const uint64_t before = DigestOfState(thread);
+  if (const Round round = CompareWrites(stepper, length); round != Round::kUnknown) return round;
+  return DigestOfState(thread) == before ? Round::kSame : Round::kOther;
+}
+
 // The thread stands in the certain state of an endless loop, of which `state` is a digest.
 Found Settle(Thread& thread, Stepper& stepper, size_t round_steps, uint64_t state) {
   thread.loop_repeats = thread.loop_steps > 0 && state == thread.loop_state ? thread.loop_repeats + 1 : 0;
@@ -286,10 +326,11 @@ class LoneLoopWait : public Wait {
 RunTime::RunTime(const Thread& thread, bool looks_early, bool is_lone)
     : process_(thread.process->pid),
       is_lone_(is_lone),
+      looks_early_(looks_early),
       fewest_steps_(std::max(kFewestSteps, 2 * thread.loop_steps)),
       was_in_loop_(thread.loop_steps > 0 || !thread.loop_code.empty()),
       begin_(ComputedBy(process_)),
-      next_(was_in_loop_ ? 0 : looks_early ? kFirstEarlyLook : kFirstLook) {}
+      next_(was_in_loop_ ? 0 : is_lone ? kFirstLook : kFirstEarlyLook) {}
 
 bool RunTime::IsToBeLookedAt() {
   const int64_t passed = ComputedBy(process_) - begin_;
@@ -311,8 +352,13 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, boo
                          int* status) {
   if (ptrace(PTRACE_INTERRUPT, thread.tid, nullptr, nullptr) != 0) return Found::kNothing;
   Stepper stepper(thread.tid, wait, status);
+  if (!stepper.AwaitInterruption()) return Found::kStop;
+  if (!must_give_way && time.needs_spin_hint() && !FollowsSpinHint(stepper)) {
+    stepper.GoOn(thread.traces_calls);
+    return Found::kNothing;
+  }
   // On arm64 the registers show whether a thread is stepped, so the first state is one after a step, as the others are.
-  if (!stepper.AwaitInterruption() || !stepper.Step()) return Found::kStop;
+  if (!stepper.Step()) return Found::kStop;
   PROBE("loop: a look");
   const State start = stepper.state();
   std::vector<State> round;
@@ -326,15 +372,11 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, boo
     for (size_t i = 0; i < round.size() && stepper.state() != *place; ++i) {
       if (!stepper.Step()) return Found::kStop;
     }
-    const uint64_t before = DigestOfState(thread);
-    // Counted anew: the first round may have begun on the way into the loop.
-    size_t steps = 0;
-    do {
-      if (!stepper.Step()) return Found::kStop;
-    } while (++steps < round.size() && stepper.state() != *place);
-    if (steps == round.size() && stepper.state() == *place && DigestOfState(thread) == before) {
+    const Round next = stepper.state() == *place ? CompareRound(thread, stepper, round.size()) : Round::kOther;
+    if (next == Round::kStop) return Found::kStop;
+    if (next == Round::kSame) {
       PROBE("loop: a state repeats");
-      return Settle(thread, stepper, steps, place->second);
+      return Settle(thread, stepper, round.size(), place->second);
     }
   }
   std::vector<uint64_t> instructions;

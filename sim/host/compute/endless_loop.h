@@ -19,8 +19,9 @@ namespace gyre {
 // some calls notice, and on a busy machine a call may take long.
 class RunTime {
  public:
-  // A thread that was found in a loop before is looked at soon. `looks_early` adds a few short looks before the first
-  // full one, which find only short loops. `is_lone`: no other thread can change its memory.
+  // A thread that was found in a loop before is looked at soon. A few short looks come before the first full one, and
+  // find only short loops. Without `looks_early`, they need the thread to be at a PAUSE instruction, where a spin loop
+  // spends most of its time. `is_lone`: no other thread can change its memory, and it gets no short looks.
   RunTime(const Thread& thread, bool looks_early, bool is_lone);
 
   bool IsToBeLookedAt();
@@ -28,6 +29,7 @@ class RunTime {
   bool IsLongerThan(int64_t span) const;
   // Whether the look that has begun then has taken long enough, with so many steps.
   bool IsLookOver(size_t steps) const;
+  bool needs_spin_hint() const { return is_early_ && !looks_early_; }
   bool ignores_loops_with_calls() const { return is_early_ || is_lone_; }
 
  private:
@@ -38,6 +40,7 @@ class RunTime {
   static constexpr int64_t kEarlyLookGrowth = 4;
   const pid_t process_;
   const bool is_lone_;
+  const bool looks_early_;
   const size_t fewest_steps_;
   const bool was_in_loop_;
   bool is_early_ = false;

@@ -46,8 +46,16 @@ void AddFilesOf(const Process& process, FileNumbers* files) {
 
 }  // namespace
 
-FileNumbers FilesInUse(const NodeState& node) {
+FileNumbers FilesOfProcesses(const NodeState& node) {
   FileNumbers files;
+  for (const auto& process : node.processes) {
+    if (process->alive) AddFilesOf(*process, &files);
+  }
+  return files;
+}
+
+FileNumbers FilesInUse(const NodeState& node) {
+  FileNumbers files = FilesOfProcesses(node);
   const std::string root = absl::StrCat("/proc/self/fd/", node.root.get());
   std::vector<std::string> directories = {node.directory};
   for (const PrivateDirectory& directory : PrivateDirectories()) directories.emplace_back(directory.path);
@@ -55,9 +63,6 @@ FileNumbers FilesInUse(const NodeState& node) {
     struct stat status;
     const std::string inside = root + directory;
     if (stat(inside.c_str(), &status) == 0 && status.st_dev == node.volume_device) AddFilesBelow(inside, &files);
-  }
-  for (const auto& process : node.processes) {
-    if (process->alive) AddFilesOf(*process, &files);
   }
   return files;
 }

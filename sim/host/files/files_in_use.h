@@ -15,5 +15,7 @@ using FileNumbers = absl::flat_hash_set<std::pair<uint64_t, uint64_t>>;
 // The files on the node's volume that have a name there, and all that its processes have open or mapped, or have as
 // their working directory. A descriptor that is on its way through a socket is not seen.
 FileNumbers FilesInUse(const NodeState& node);
+// The same without the files that only have a name.
+FileNumbers FilesOfProcesses(const NodeState& node);
 
 }  // namespace gyre

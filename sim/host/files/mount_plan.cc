@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <charconv>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -185,6 +186,20 @@ class MountPlanner {
   std::map<std::string, DaemonDirectory> daemon_directories_;
 };
 
+// Jest keeps its compiled files in the temporary directory, under the user's id in base 36. Without them, each start
+// takes about twice as long. Returns an empty path for another project, and for another user's directory.
+std::string JestCacheOf(fs::path project, const decltype(Program::env)& env, uint32_t user) {
+  for (; !Exists(project / "node_modules/jest"); project = project.parent_path()) {
+    if (!project.has_relative_path()) return "";
+  }
+  const auto temporary = std::ranges::find_if(env, [](const auto& variable) { return variable.first == "TMPDIR"; });
+  char id[8] = {};
+  std::to_chars(id, std::end(id), user, 36);
+  const std::string cache = absl::StrCat(temporary == env.end() ? "/tmp" : temporary->second, "/jest_", id);
+  struct stat status;
+  return lstat(cache.c_str(), &status) == 0 && status.st_uid == geteuid() ? cache : "";
+}
+
 }  // namespace
 
 absl::Span<const PrivateDirectory> PrivateDirectories() { return kPrivateDirectories; }
@@ -230,6 +245,7 @@ const MountPlan& PlanMounts(const Program& program, bool network, const std::opt
       if (!is_written || !value.starts_with('/') || planner.Cover(value, MountThrough::How::kCopyOnWrite)) continue;
       planner.Cover(value + "/.cache", MountThrough::How::kCopyOnWrite);
     }
+    planner.Cover(JestCacheOf(directory, env, relocation.ShownUser()), MountThrough::How::kCopyOnWrite);
     planner.Cover(directory, MountThrough::How::kCopyOnWrite);
     for (const std::string& path : command->hidden) planner.Cover(relocation.ToReal(path), MountThrough::How::kEmpty);
   } else {

@@ -163,6 +163,21 @@ std::string WithOtherHosts(const NodeState& node, const std::string& edited) {
 
 }  // namespace
 
+std::optional<struct stat> StatusOfResolverFile(NodeState& node, const std::string& path) {
+  constexpr time_t kLongAgo = 1'000'000'000;
+  std::string content;
+  if (path != "/etc/nsswitch.conf" && path != "/etc/resolv.conf") return std::nullopt;
+  if (!EditedContent(node, path).empty() || !NameFile(node, path, &content)) return std::nullopt;
+  struct stat status = {};
+  status.st_ino = INT32_MAX - path.size();
+  status.st_mode = S_IFREG | 0644;
+  status.st_nlink = 1;
+  status.st_size = std::ssize(content);
+  status.st_blksize = BUFSIZ;
+  status.st_atim = status.st_mtim = status.st_ctim = {kLongAgo, 0};
+  return status;
+}
+
 bool PrepareToEditNameFile(NodeState& node, const std::string& path) {
   if (!IsEditable(node, path)) return false;
   std::string content;

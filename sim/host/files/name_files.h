@@ -2,6 +2,7 @@
 // all nodes know each other's addresses (node_addresses.h).
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "sim/host/tracee/node_state.h"
@@ -10,6 +11,10 @@ namespace gyre {
 
 // What is in such a file for the node; false if the path names none.
 bool NameFile(NodeState& node, const std::string& path, std::string* content);
+
+// The C library parses nsswitch.conf and resolv.conf again for each lookup, unless stat agrees with its last fstat.
+// This is the status for both calls, without a device. Returns nullopt for another file, and for an edited one.
+std::optional<struct stat> StatusOfResolverFile(NodeState& node, const std::string& path);
 
 // A container can edit these files, as with Docker. Each start empties them, and gyre generates only an empty file.
 inline constexpr const char* kEditableNameFiles[] = {"/etc/hostname", "/etc/hosts", "/etc/resolv.conf"};

@@ -186,8 +186,8 @@ void RebindFiles(NodeFiles& part, const Renumbering& numbers) {
   [[maybe_unused]] auto& [private_files, has_index_copies, private_devices, kernel_devices, proc_device,
                           namespace_device, unnamed_devices, volume_device, volume_blocks, reserved, file_clock,
                           project_devices, shared_mounts, awaits_lock, listings, next_listing, files, plain_code,
-                          file_numbers, most_files, devices, directory, stand_in, root, has_inotify, cookies, disk] =
-      part;
+                          file_numbers, most_files, devices, directory, stand_in, root, has_inotify, watched_paths,
+                          cookies, disk] = part;
   const auto device = [&](uint64_t old) { return Renumbered(numbers.devices, old); };
   for (std::set<uint64_t>* set : {&private_devices, &kernel_devices}) {
     for (const uint64_t old : std::exchange(*set, {})) set->insert(device(old));
@@ -218,7 +218,7 @@ PrivateFile& FileOf(NodeState& node, uint64_t device, uint64_t inode) {
   PrivateFile& file = node.files[{device, inode}];
   if (file.number == 0) {
     file.number = ++node.file_numbers;
-    file.times.born = file.times.changed = node.clock.Value(CLOCK_REALTIME);
+    file.times.born = file.times.changed = node.clock.FileTime();
   }
   return file;
 }
@@ -272,7 +272,7 @@ bool StampTimes(NodeState& node, int file, const struct stat& status) {
   const bool read = !IsLayered(node, status.st_dev) && IsReal(node, FromTimespec(status.st_atim));
   const bool changed = IsReal(node, FromTimespec(status.st_mtim));
   const bool was_noted = known.written != kNever;
-  const int64_t when = was_noted ? known.written : node.clock.Value(CLOCK_REALTIME);
+  const int64_t when = was_noted ? known.written : node.clock.FileTime();
   known.written = kNever;
   if (!read && !changed) return false;
   NoteVirtualTime(node, when);
@@ -287,11 +287,11 @@ bool StampTimes(NodeState& node, int file, const struct stat& status) {
 void NoteWritten(NodeState& node, const struct stat& status) {
   if (node.private_devices.count(status.st_dev) == 0) return;
   FileTimes& times = TimesOfFile(node, status);
-  times.written = times.status_changed = node.clock.Value(CLOCK_REALTIME);
+  times.written = times.status_changed = node.clock.FileTime();
 }
 
 void NoteStatusChanged(NodeState& node, const struct stat& status) {
-  if (IsPrivate(node, status)) TimesOfFile(node, status).status_changed = node.clock.Value(CLOCK_REALTIME);
+  if (IsPrivate(node, status)) TimesOfFile(node, status).status_changed = node.clock.FileTime();
 }
 
 }  // namespace gyre

@@ -65,9 +65,12 @@ bool DefersPackets(absl::string_view release) {
 }
 
 bool KernelDefersPackets() {
-  utsname names{};
-  uname(&names);
-  return DefersPackets(names.release);
+  static const bool defers = [] {
+    utsname names{};
+    uname(&names);
+    return DefersPackets(names.release);
+  }();
+  return defers;
 }
 
 bool AwaitPackets() {

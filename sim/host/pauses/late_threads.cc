@@ -136,7 +136,7 @@ PausePoint Visit(NodeState& node, Thread& thread, PointKind kind) {
   const bool has_steps = thread.lateness.steps_spent < kStepsOfThread && process.pauses.steps < kStepsOfProcess &&
                          node.lines->NeedsSteps(process) &&
                          Draw(node.config->seed, "far", 0).Below(kSeedsPerFarSteps) == 0;
-  return {.thread = thread.ordinal,
+  return {.thread = node.runner->NameOf(thread),
           .site = site,
           .visit = ++thread.lateness.visits[site],
           .wakes = kind == PointKind::kCall && MayWake(node, thread),
@@ -231,7 +231,7 @@ bool IsLateForCall(NodeState& node, Thread& thread) {
     SpendTime(node, thread, *delay);
     return true;
   }
-  if (node.call_count % kCallsForRead == 0) node.clock.StopReads(1);
+  if (node.runner->calls_since_load() % kCallsForRead == 0) node.clock.StopReads(1);
   if (node.watch != nullptr) node.watch->Look(thread);
   // Only the next pause begins here; the others that the steps have not reached are dropped.
   if (lateness.planned.size() > 1) lateness.planned.erase(lateness.planned.begin(), lateness.planned.end() - 1);

@@ -10,7 +10,7 @@ namespace gyre {
 
 // A point at which a pause is drawn.
 struct PausePoint {
-  uint64_t thread = 0;      // its ordinal
+  uint64_t thread = 0;      // as RunnerStart names it
   uint64_t site = 0;        // the kind of point and its system call
   uint32_t visit = 0;       // of the thread to that site, from 1
   bool wakes = false;       // it starts another thread, or may wake one

@@ -5,6 +5,9 @@
 //   - a script of the user starts a thread or a process, creates a socket, or sleeps;
 //   - all threads wait for a timer.
 //
+// A conftest.py or a configuration may do the same before any test. So the first file that is named like a test cancels
+// an earlier sign, and the count continues.
+//
 // The code between the last load and that sign belongs to the test too. So a calibration run finds the final count, and
 // later runs end their start at that load. If the program has changed, the sign itself ends the start.
 #include "sim/host/pauses/runner_start.h"
@@ -33,13 +36,22 @@ namespace {
 
 using Sign = RunnerProgress::Sign;
 
-constexpr int64_t kShortestWaitOfTest = 2'000'000;  // ns; a runner's setTimeout(0) takes 1 ms
+constexpr int64_t kShortestWaitOfTest = 3'000'000;  // ns; a runner's setTimeout(0) takes up to 2 ms
 constexpr int64_t kSettlingDelay = 100'000;         // ns
 constexpr int kMaxSettlingDelays = 500;
 constexpr std::string_view kScriptEndings[] = {".cjs", ".cts", ".js",  ".jsx", ".mjs",
                                                ".mts", ".py",  ".pyc", ".ts",  ".tsx"};
 constexpr uint64_t kCallsOfTests[] = {SYS_clock_nanosleep, SYS_clone,  SYS_clone3,     SYS_fork,
                                       SYS_nanosleep,       SYS_socket, SYS_socketpair, SYS_vfork};
+
+// That file raises the count to this, so a count shows whether the start reaches beyond that file.
+constexpr uint32_t kLoadsAtTestFile = 1'000'000;
+
+bool IsNamedLikeTest(std::string_view path) {
+  const std::string_view name = path.substr(path.rfind('/') + 1);
+  const auto has = [&](std::string_view part) { return name.find(part) != std::string_view::npos; };
+  return name.starts_with("test_") || has("_test.") || has(".test.") || has(".spec.");
+}
 
 std::string LinkOf(const Thread& thread, std::string_view name) {
   std::error_code error;
@@ -61,13 +73,29 @@ RunnerStart::RunnerStart(NodeState* node)
       own_({}, ProjectOf(*node->spec)),
       phase_(node->config->runner_loads > 0 ? Phase::kStart : Phase::kTests) {}
 
+// A run that an earlier release stored has no machine, and its pauses have keys that count from the start.
+void RunnerStart::CountLoad(const Thread& thread) {
+  ++progress_.loads;
+  if (node_.machine == nullptr) return;
+  last_load_ = {thread.ordinal, node_.thread_ordinals, node_.call_count};
+  for (const auto& each : node_.threads) each->lateness.visits.clear();
+}
+
+uint64_t RunnerStart::NameOf(const Thread& thread) const {
+  if (last_load_.threads == 0) return thread.ordinal;
+  Key name = Key("load").Add(progress_.loads);
+  if (thread.ordinal >= last_load_.threads) return name.Add("new").Add(thread.ordinal - last_load_.threads).hash();
+  return (thread.ordinal == last_load_.loader ? name : name.Add(thread.ordinal)).hash();
+}
+
 // Java gets its agent at the exec, so the JVM counts as the user's program.
 void RunnerStart::OnExec(const Thread& thread) {
-  if (progress_.sign != Sign::kNone) return;
+  if (progress_.sign != Sign::kNone || (phase_ != Phase::kStart && node_.config->runner_loads > 0)) return;
   const std::string path = LinkOf(thread, "exe");
   const bool is_installed = path.find("/bin/") != std::string::npos && !path.starts_with(ProjectOf(*node_.spec) + "/");
   if (!path.ends_with("/java") && (is_installed || own_.IsLibrary(path) || IsRuntimeBinary(path))) return;
-  progress_ = {progress_.loads + 1, progress_.loads == 0 ? Sign::kProgram : Sign::kWait};
+  progress_.sign = progress_.loads == 0 ? Sign::kProgram : Sign::kWait;
+  CountLoad(thread);
   program_ = thread.process->address_space;
   program_random_at_ = AddressOfRandomBytes(thread);
 }
@@ -84,23 +112,30 @@ bool RunnerStart::HasReadableStack(const Process& process) {
 }
 
 // The fast path answers most opens of missing files, so these must not count.
-bool RunnerStart::LoadsOwnScript(const Thread& thread) const {
+std::string RunnerStart::OwnScriptOpenedBy(const Thread& thread) const {
   const uint64_t call = thread.regs.call();
-  if (call != SYS_openat && call != SYS_open) return false;
+  if (call != SYS_openat && call != SYS_open) return "";
   const std::array<uint64_t, 6> arguments = thread.regs.arguments();
   const size_t at = call == SYS_openat ? 1 : 0;
   std::string path;
   if ((arguments[at + 1] & O_ACCMODE) != O_RDONLY || !ReadString(thread.tid, arguments[at], PATH_MAX, &path) ||
       std::ranges::none_of(kScriptEndings, [&](std::string_view ending) { return path.ends_with(ending); })) {
-    return false;
+    return "";
   }
   if (!path.starts_with('/')) path = Concat(LinkOf(thread, "cwd"), "/", path);
-  return !own_.IsLibrary(path) && access(Concat("/proc/", thread.tid, "/root", path).c_str(), F_OK) == 0;
+  return !own_.IsLibrary(path) && access(Concat("/proc/", thread.tid, "/root", path).c_str(), F_OK) == 0 ? path : "";
 }
 
 void RunnerStart::Observe(const Thread& thread) {
-  if (LoadsOwnScript(thread) && HasReadableStack(*thread.process)) ++progress_.loads;
-  if (progress_.loads == 0 || std::ranges::count(kCallsOfTests, thread.regs.call()) == 0) return;
+  const bool seeks_test_file = node_.machine != nullptr && program_ == 0 && progress_.loads < kLoadsAtTestFile;
+  if (progress_.sign != Sign::kNone && !seeks_test_file) return;
+  if (const std::string path = OwnScriptOpenedBy(thread); !path.empty() && HasReadableStack(*thread.process)) {
+    if (seeks_test_file && IsNamedLikeTest(path)) progress_ = {kLoadsAtTestFile, Sign::kNone};
+    if (progress_.sign == Sign::kNone) CountLoad(thread);
+  }
+  if (progress_.sign != Sign::kNone || progress_.loads == 0 ||
+      std::ranges::count(kCallsOfTests, thread.regs.call()) == 0)
+    return;
   if (!HasReadableStack(*thread.process)) return;
   if (!finder_.has_value()) finder_.emplace(std::vector<std::string>(), ProjectOf(*node_.spec));
   if (!finder_->LineOf(thread).file.empty()) progress_.sign = Sign::kWait;
@@ -108,10 +143,12 @@ void RunnerStart::Observe(const Thread& thread) {
 
 // A snapshot cannot hold a thread that is inside clone or exec. So the other threads first run until they block.
 std::optional<int64_t> RunnerStart::DelayOfCall(const Thread& thread) {
-  const bool is_calibration = node_.config->runner_loads == 0 && node_.config->at_point;
-  if (phase_ == Phase::kTests && !is_calibration) return std::nullopt;
-  if (phase_ != Phase::kSettling && progress_.sign == Sign::kNone) Observe(thread);
-  if (phase_ == Phase::kStart && (progress_.loads >= node_.config->runner_loads || progress_.sign != Sign::kNone)) {
+  const bool counts_all_loads = node_.config->runner_loads == 0 && (node_.config->at_point || node_.machine != nullptr);
+  if (phase_ == Phase::kTests && !counts_all_loads) return std::nullopt;
+  if (phase_ != Phase::kSettling) Observe(thread);
+  const bool awaits_test_file = node_.config->runner_loads > kLoadsAtTestFile && progress_.loads < kLoadsAtTestFile;
+  const bool has_sign = progress_.sign != Sign::kNone && !awaits_test_file;
+  if (phase_ == Phase::kStart && (progress_.loads >= node_.config->runner_loads || has_sign)) {
     phase_ = Phase::kSettling;
     last_thread_ = thread.ordinal;
   }

@@ -32,18 +32,28 @@ class RunnerStart {
   // Whether the process only builds and starts the user's programs.
   bool IsRunner(const Process& process) const { return runners_.contains(process.address_space); }
   const RunnerProgress& progress() const { return progress_; }
+  // Whether the process is an interpreter whose frames gyre can read.
+  bool HasReadableStack(const Process& process);
+  // Decisions count threads and system calls from the last load. So they keep their keys if the start runs differently.
+  uint64_t NameOf(const Thread& thread) const;
+  uint64_t calls_since_load() const { return node_.call_count - last_load_.calls; }
 
  private:
   enum class Phase : uint8_t { kStart, kSettling, kEnded, kTests };
 
   void Observe(const Thread& thread);
-  bool LoadsOwnScript(const Thread& thread) const;
-  bool HasReadableStack(const Process& process);
+  std::string OwnScriptOpenedBy(const Thread& thread) const;
+  void CountLoad(const Thread& thread);
 
   NodeState& node_;
   const OwnCode own_;
   Phase phase_;
   RunnerProgress progress_;
+  struct {
+    uint32_t loader = 0;   // a thread's ordinal
+    uint32_t threads = 0;  // started until then
+    uint64_t calls = 0;
+  } last_load_;
   uint32_t last_thread_ = 0;                     // the ordinal of the thread that ends the start
   int delays_ = 0;                               // of that thread
   std::optional<SourceFinder> finder_;           // made on first use

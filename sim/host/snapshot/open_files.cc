@@ -4,6 +4,7 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/file.h>
+#include <sys/inotify.h>
 #include <sys/ioctl.h>
 #include <sys/signalfd.h>
 #include <sys/syscall.h>
@@ -80,6 +81,8 @@ FileIndex OpenFiles::Add(int descriptor, ScopedFd copy, Attempt& attempt) {
     if (file.signal_owner.pid == 0 || S_ISDIR(status.st_mode)) attempt.Decline("signal-driven I/O of an unusual kind");
   }
   if (file.path == "anon_inode:[eventpoll]") file.epoll.emplace(file.info);
+  if (file.path == "anon_inode:inotify")
+    file.watches.emplace(descriptor, file.info, node_.watched_paths, node_.stub, attempt);
   files_.push_back(std::move(file));
   return alike.emplace_back(files_.size() - 1);
 }
@@ -181,6 +184,8 @@ void OpenFiles::SaveOpened(File& file, const Inside& inside) {
   } else if (file.epoll.has_value()) {
     file.kind = Kind::kEpoll;
     if (!file.has_epoll_owner) inside.attempt.Decline("an epoll instance with a closed file descriptor");
+  } else if (file.watches.has_value()) {
+    file.kind = Kind::kInotify;
   } else if (file.path == "anon_inode:[eventfd]") {
     file.kind = Kind::kEventfd;
   } else if (file.path == "anon_inode:[signalfd]") {
@@ -218,7 +223,7 @@ void OpenFiles::Save(Attempt& attempt) {
     }
   });
   for (File& file : files_) {
-    if (!file.epoll.has_value()) file.copy.Reset();
+    if (!file.epoll.has_value() && !file.watches.has_value()) file.copy.Reset();
   }
   if (!attempt.ok()) return;
   ip_sockets_.Complete(node_, attempt);
@@ -228,6 +233,7 @@ void OpenFiles::Save(Attempt& attempt) {
 void OpenFiles::Seal() {
   for (File& file : files_) {
     if (file.epoll.has_value()) file.epoll->TakeReadyList(file.descriptor);
+    if (file.watches.has_value()) file.watches->TakeNextNumber(file.descriptor);
     file.copy.Reset();
   }
 }
@@ -257,6 +263,7 @@ ScopedFd OpenFiles::RestoreAnonymous(const File& file, Attempt& attempt) {
   const auto number = [&](const char* name, int base = 10) { return ToNumber(Field(file.info, name), base); };
   if (file.kind == Kind::kEpoll || file.kind == Kind::kPidfd)
     return attempt.Own(epoll_create1(EPOLL_CLOEXEC), "epoll_create1");
+  if (file.kind == Kind::kInotify) return attempt.Own(inotify_init1(IN_CLOEXEC), "inotify_init");
   if (file.kind == Kind::kSignalfd) {
     const uint64_t mask = number("sigmask", 16);
     return attempt.Own(syscall(SYS_signalfd4, -1, &mask, sizeof mask, SFD_CLOEXEC), "signalfd");
@@ -322,6 +329,13 @@ std::vector<ScopedFd> OpenFiles::Restore(const std::map<uint64_t, PipeEnds>& str
     }
   }
   return opened;
+}
+
+void OpenFiles::RestoreWatches(const std::vector<ScopedFd>& opened, pid_t stub, Attempt& attempt) const {
+  for (FileIndex i = 0; i < size(); ++i) {
+    if (!files_[i].watches.has_value()) continue;
+    RunInside(stub, attempt, [&](const Inside& inside) { files_[i].watches->Restore(opened[i].get(), inside); });
+  }
 }
 
 void OpenFiles::RestorePidfd(FileIndex index, size_t number, CallBatch* batch) const {

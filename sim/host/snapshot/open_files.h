@@ -11,6 +11,7 @@
 
 #include "sim/host/snapshot/epoll_set.h"
 #include "sim/host/snapshot/file_tree.h"
+#include "sim/host/snapshot/inotify_watches.h"
 #include "sim/host/snapshot/ip_sockets.h"
 #include "sim/host/snapshot/unix_sockets.h"
 
@@ -51,6 +52,8 @@ class OpenFiles {
   // Returns the files by index. `streams` has the node's new stdin, stdout and stderr, by their old inodes.
   std::vector<ScopedFd> Restore(const std::map<uint64_t, PipeEnds>& streams, Renumbering* numbers,
                                 const Inside& inside) const;
+  // `opened` is the result of Restore. Call this after the files of all nodes are complete.
+  void RestoreWatches(const std::vector<ScopedFd>& opened, pid_t stub, Attempt& attempt) const;
   // The process of a pidfd does not exist yet when the files are opened. This replaces the placeholder at `number`.
   // Does nothing for another kind of file. REQUIRES: file descriptor 0 is free.
   void RestorePidfd(FileIndex index, size_t number, CallBatch* batch) const;
@@ -59,7 +62,18 @@ class OpenFiles {
   void RestoreOwnedState(const std::vector<SavedDescriptor>& descriptors, CallBatch* batch) const;
 
  private:
-  enum class Kind : uint8_t { kNamed, kUnlinked, kPipe, kSocket, kEpoll, kEventfd, kSignalfd, kTimerfd, kPidfd };
+  enum class Kind : uint8_t {
+    kNamed,
+    kUnlinked,
+    kPipe,
+    kSocket,
+    kEpoll,
+    kEventfd,
+    kSignalfd,
+    kTimerfd,
+    kPidfd,
+    kInotify
+  };
   struct File {
     std::string path;
     int flags = 0;
@@ -69,6 +83,7 @@ class OpenFiles {
     int descriptor = -1;    // gyre's, during the capture
     ScopedFd copy = {};     // owns `descriptor`, unless the file is a held one
     std::optional<EpollSet> epoll = {};
+    std::optional<InotifyWatches> watches = {};
     bool has_epoll_owner = false;
     f_owner_ex signal_owner = {};  // for O_ASYNC, with the id that the node sees
     int signal = 0;

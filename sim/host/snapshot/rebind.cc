@@ -16,7 +16,7 @@ namespace gyre::snapshot {
 namespace {
 
 void RebindPart(NodeIdentity& part, const Renumbering& /*numbers*/) {
-  [[maybe_unused]] auto& [config, spec, name, index, incarnation, power_failures, clock] = part;
+  [[maybe_unused]] auto& [config, spec, name, index, incarnation, power_failures, address_salt, clock] = part;
 }
 
 // SavedNode sets `stub`. `virtual_pids` and `real_pids` are only used without a pid namespace, which a snapshot needs.
@@ -47,8 +47,8 @@ void RebindPart(NodeTimers& part, const Renumbering& /*numbers*/) {
 }
 
 void RebindPart(NodeSockets& part, const Renumbering& numbers) {
-  [[maybe_unused]] auto& [next_port, next_socket_name, network, network_failed, awaits_packets, names_at_send,
-                          reaches_outside, listens, port_groups] = part;
+  [[maybe_unused]] auto& [next_port, next_socket_name, port_stride, network, network_failed, awaits_packets,
+                          names_at_send, reaches_outside, listens, port_groups] = part;
   if (network != nullptr) network->Rebind(numbers);
 }
 
@@ -61,9 +61,9 @@ void RebindPart(NodeStreams& part, const Renumbering& numbers) {
 
 // SavedNode::CheckOwnState declines a node that has `watch`, or whose `lines` may have breakpoints.
 void RebindPart(NodeReports& part, const Renumbering& /*numbers*/) {
-  [[maybe_unused]] auto& [trace, watch, lines, runner, pause_budget, written_xml, connects, unsupported, call_log,
-                          calls, digested_calls, call_count, stops, turns, vain_turns, leak, findings, reported,
-                          log_limit_reported, death, stuck, opened] = part;
+  [[maybe_unused]] auto& [trace, watch, lines, runner, machine, pause_budget, written_xml, connects, unsupported,
+                          call_log, calls, digested_calls, call_count, stops, turns, vain_turns, leak, findings,
+                          reported, log_limit_reported, death, stuck, opened] = part;
 }
 
 }  // namespace

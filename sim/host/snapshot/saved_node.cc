@@ -252,6 +252,7 @@ void SavedNode::RestoreProcesses(Renumbering* numbers, Attempt& attempt) {
   // The oldest process that has a listener goes last, since it is the one that called listen.
   for (auto process = processes_.rbegin(); process != processes_.rend(); ++process) process->Restore(context, attempt);
   MapClockPages(attempt);
+  files_.RestoreWatches(opened_, spawned_.stub, attempt);
   for (const auto& [file, index] : held_) *file = attempt.Own(fcntl(opened_[index].get(), F_DUPFD_CLOEXEC, 0), "dup");
   opened_.clear();
 }

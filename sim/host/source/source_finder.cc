@@ -12,6 +12,7 @@
 #include "sim/host/source/native_code.h"
 #include "sim/host/source/python_frames.h"
 #include "sim/host/source/v8_frames.h"
+#include "sim/host/tracee/remote.h"
 
 namespace gyre {
 namespace {
@@ -23,6 +24,13 @@ SourceLine FirstOwnLine(const OwnCode& own, const std::vector<SourceLine>& lines
   const auto is_own = [&](const SourceLine& line) { return line.number > 0 && own.Has(line.file); };
   const auto first = std::find_if(lines.begin(), lines.end(), is_own);
   return first == lines.end() ? SourceLine() : *first;
+}
+
+// The kernel's unwind table does not describe gyre's code in the vDSO.
+void LeaveVdso(pid_t pid, Registers* registers) {
+  const std::vector<Mapping> code = ReadMappings(pid, registers->instruction(), registers->instruction() + 1);
+  uint64_t top = 0;
+  if (!code.empty() && code[0].path == "[vdso]" && ReadValue(pid, registers->stack(), &top)) UnwindLeaf(top, registers);
 }
 
 // A pattern that narrows the pauses does not hide where a thread is.
@@ -72,7 +80,7 @@ const SourceLine& SourceFinder::LineAt(Image& image, uint64_t address) {
 SourceLine SourceFinder::LineOf(const Thread& thread) {
   Image& image = ImageOf(*thread.process);
   // A program that was still being loaded may have its interpreter now.
-  if (!image.python.has_value()) image.python = FindPython(image.pid);
+  if (!image.python.has_value() && !image.v8.has_value()) image.python = FindPython(image.pid);
   if (image.python.has_value()) {
     image.native.reset();
     return FirstOwnLine(own_, PythonFrames(*image.python, thread));
@@ -85,7 +93,9 @@ SourceLine SourceFinder::LineOf(const Thread& thread) {
     SetStack(registers.stack() + origin->second.pushed, &registers);
   }
   if (!image.v8.has_value()) image.v8 = FindV8(image.pid);
-  if (image.v8.has_value()) return FirstOwnLine(own_, JavaScriptFrames(*image.v8, image.pid, registers));
+  const auto is_own = [&](const std::string& file) { return own_.Has(file); };
+  if (image.v8.has_value()) return FirstOwnLine(own_, JavaScriptFrames(*image.v8, image.pid, registers, is_own));
+  LeaveVdso(image.pid, &registers);
   for (const uint64_t address : image.native->Stack(registers)) {
     if (const SourceLine& line = LineAt(image, address); !line.file.empty()) return line;
   }
@@ -113,7 +123,7 @@ std::vector<std::string> SourceFinder::StackOf(const Thread& thread) {
   if (!image.python.has_value() && !image.v8.has_value()) image.v8 = FindV8(image.pid);
   std::vector<SourceLine> lines;
   if (image.python.has_value()) lines = PythonFrames(*image.python, thread);
-  if (image.v8.has_value()) lines = JavaScriptFrames(*image.v8, image.pid, registers);
+  if (image.v8.has_value()) lines = JavaScriptFrames(*image.v8, image.pid, registers, [](auto&) { return true; });
   std::vector<std::string> frames;
   frames.reserve(lines.size());
   for (const SourceLine& line : lines) {

@@ -16,6 +16,7 @@
 #include "sim/base/mapped_file.h"
 #include "sim/base/utf8.h"
 #include "sim/host/arch/breakpoint.h"
+#include "sim/host/source/source_map.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {
@@ -86,16 +87,16 @@ class V8Heap {
   }
 
   // The result has no file for a frame that is not JavaScript.
-  SourceLine LineOf(uint64_t frame) const {
+  SourceLine LineOf(uint64_t frame, FileFilter is_wanted) const {
     const auto [script, position] = PlaceOf(frame);
     if (position < 0) return {};
     std::string file;
     for (const char16_t unit : Text(Field(script, "class_Script__name"))) AppendUtf8(unit, &file);
-    if (file.empty() || file.starts_with("node:")) return {};
+    if (file.starts_with("file://")) file.erase(0, std::strlen("file://"));
+    if (file.empty() || file.starts_with("node:") || !is_wanted(file)) return {};
     const std::u16string source = Text(Field(script, "class_Script__source"));
     if (position > std::ssize(source)) return {};
-    if (file.starts_with("file://")) file.erase(0, std::strlen("file://"));
-    return {file, 1 + std::count(source.begin(), source.begin() + position, u'\n')};
+    return {file, OriginalLineOf(source, static_cast<size_t>(position))};
   }
 
  private:
@@ -228,11 +229,12 @@ bool HasJavaScriptFrame(const V8Constants& v8, pid_t pid, const Registers& regis
   return !V8Heap(v8, pid).Frames(registers).empty();
 }
 
-std::vector<SourceLine> JavaScriptFrames(const V8Constants& v8, pid_t pid, const Registers& registers) {
+std::vector<SourceLine> JavaScriptFrames(const V8Constants& v8, pid_t pid, const Registers& registers,
+                                         FileFilter is_wanted) {
   const V8Heap heap(v8, pid);
   std::vector<SourceLine> lines;
   for (const uint64_t frame : heap.Frames(registers)) {
-    if (SourceLine line = heap.LineOf(frame); !line.file.empty()) lines.push_back(std::move(line));
+    if (SourceLine line = heap.LineOf(frame, is_wanted); !line.file.empty()) lines.push_back(std::move(line));
   }
   return lines;
 }

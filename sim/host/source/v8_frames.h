@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sim/host/arch/registers.h"
 #include "sim/host/tracee/elf_image.h"
 #include "sim/host/tracee/thread_event.h"
@@ -25,6 +26,9 @@ std::optional<V8Constants> FindV8(pid_t pid);
 // Whether gyre can read a frame of the stack, including the frames of Node's own modules.
 bool HasJavaScriptFrame(const V8Constants& v8, pid_t pid, const Registers& registers);
 // The innermost first, without Node's own modules. Empty if the layout of this version is not known.
-std::vector<SourceLine> JavaScriptFrames(const V8Constants& v8, pid_t pid, const Registers& registers);
+// Each line costs a read of its whole script, so `is_wanted` selects the files.
+using FileFilter = absl::FunctionRef<bool(const std::string& file)>;
+std::vector<SourceLine> JavaScriptFrames(const V8Constants& v8, pid_t pid, const Registers& registers,
+                                         FileFilter is_wanted);
 
 }  // namespace gyre

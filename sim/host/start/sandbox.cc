@@ -396,6 +396,7 @@ StubPlan PlanStub(const SandboxConfig& config) {
   }
   if (config.command.has_value()) plan.first_open_port = "1024";  // as on Linux by default
   if (config.is_unprivileged) plan.first_open_port = "0";
+  if (config.first_pid > 2) plan.last_pid = absl::StrCat(config.first_pid - 1);
   plan.shifted = config.shifted;
   plan.keeps_capabilities = config.keeps_capabilities;
   plan.memory_bytes = config.limits.memory_bytes;

@@ -1,7 +1,7 @@
 // Sandbox: starts a node's program in its surroundings (docs/internals/host.md), ready to be traced.
 //
 // The program runs under a stub, a fork of the caller that is process 1 of new pid, mount, network, IPC and host name
-// namespaces. The stub lays out the file system, forks the program (always process 2) and from then on only reaps
+// namespaces. The stub lays out the file system, forks the program (by default process 2) and from then on only reaps
 // orphans; whoever kills the stub kills the node with all that it has started. Nothing is created outside of the
 // stub's private mounts, so the kernel clears up, whatever way the caller ends.
 //
@@ -36,6 +36,7 @@ struct SandboxConfig {
   Relocation relocation;
   std::vector<MountSource> mount_sources;  // by mount of the container
   int64_t project_time = 0;                // FileClock::project_time
+  int first_pid = 0;                       // of the program; 0: the first free one
   bool is_unprivileged = false;            // as in NodeSpec
   bool has_fault_command = false;          // at kFaultCommandOnHost
   bool network = false;            // the caller's network instead of one of its own

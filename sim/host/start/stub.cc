@@ -85,6 +85,15 @@ void SetUpNetwork(const StubPlan& plan) {
   }
 }
 
+// Only a kernel with CONFIG_CHECKPOINT_RESTORE has the file. Elsewhere short-lived children use up the pids.
+void SkipPids(const std::string& last) {
+  if (last.empty() || WriteFile("/proc/sys/kernel/ns_last_pid", last)) return;
+  for (pid_t child = 1; child > 0 && child < std::atoi(last.c_str()); waitpid(child, nullptr, __WALL)) {
+    child = ForkInto(0);
+    if (child == 0) _exit(0);
+  }
+}
+
 void DefaultSignals() {
   struct sigaction action {};
   action.sa_handler = SIG_DFL;
@@ -179,6 +188,7 @@ void RunStub(const StubPlan& plan, const StubDescriptors& descriptors) {
   if (plan.image.has_value() && !plan.mount_namespace) Refuse(SetupStep::kPrivateMounts);
   if (plan.mount_namespace) plan.image.has_value() ? MountImage(plan) : MountMachineFiles(plan);
   if (plan.network_namespace) SetUpNetwork(plan);
+  if (plan.pid_namespace) SkipPids(plan.last_pid);
   if (plan.mount_namespace) ProtectMachine();
   if (plan.uts_namespace && (sethostname(plan.host_name.data(), plan.host_name.size()) != 0 ||
                              setdomainname(plan.domain_name.data(), plan.domain_name.size()) != 0)) {

@@ -90,6 +90,7 @@ struct StubPlan {
   bool has_volume = false;        // the node's files already exist
   std::string node_directory;     // the node's own,
   std::string working_directory;  // where the program starts, unless it is a user command
+  std::string last_pid;           // the pid before that of the program; empty: that of the stub
   std::string first_open_port;    // only root may listen below it; empty: no restriction
   std::string tmpfs_options;
   std::vector<ProcessorFile> processor_files;

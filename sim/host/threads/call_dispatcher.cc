@@ -13,9 +13,11 @@
 #include "sim/host/calls/handled_calls.h"
 #include "sim/host/calls/memory.h"
 #include "sim/host/calls/signal.h"
+#include "sim/host/machine/drawn_machine.h"
 #include "sim/host/pauses/late_threads.h"
 #include "sim/host/threads/computation.h"
 #include "sim/host/threads/slow_start.h"
+#include "sim/host/threads/timed_loop.h"
 
 namespace gyre {
 namespace {
@@ -150,11 +152,23 @@ std::optional<Turn> CallDispatcher::OnCall(Thread& thread) {
     node_.run_queue.push_back(&thread);
     return Turn::kYielded;
   }
-  if (start_delays_ ? IsSlowAtStep(call, start_delays_) : IsLateForCall(node_, thread)) {
+  return DelayOrHandle(call, *row);
+}
+
+std::optional<Turn> CallDispatcher::DelayOrHandle(Call& call, const CallRow& row) {
+  Thread& thread = call.thread;
+  DrawnMachine* const machine = node_.machine.get();
+  if (machine != nullptr && machine->IsExtraStop(call)) {
+    --node_.call_count;  // Apply counts it
+  } else if (ChargeRealTime(call) ||
+             (start_delays_ ? IsSlowAtStep(call, start_delays_) : IsLateForCall(node_, thread)) ||
+             (machine != nullptr && machine->DelaysCall(call))) {
     thread.call_is_new = true;
     return Turn::kLate;
   }
-  return Apply(thread, row->handler(call), *row);
+  ChargeTimedLoop(call);
+  const std::optional<Outcome> replaced = machine == nullptr ? std::nullopt : machine->BeforeCall(call);
+  return Apply(thread, replaced.has_value() ? *replaced : row.handler(call), row);
 }
 
 std::optional<Turn> CallDispatcher::Apply(Thread& thread, const Outcome& outcome, const CallRow& row) {

@@ -47,6 +47,7 @@ class CallDispatcher {
   bool EndWait(Thread& thread);
   bool IsOnlyTraced(Thread& thread, const CallRow* row);
   bool HasMadeItsCalls();
+  std::optional<Turn> DelayOrHandle(Call& call, const CallRow& row);
   std::optional<Turn> Apply(Thread& thread, const Outcome& outcome, const CallRow& row);
   FilterOptions Filter() const;
   bool SeesAll() const;

@@ -1,6 +1,7 @@
 #include "sim/host/threads/computation.h"
 
 #include <sched.h>
+#include <sys/ioctl.h>
 #include <sys/resource.h>
 #include <xxhash.h>
 
@@ -14,6 +15,7 @@
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/compute/endless_loop.h"
+#include "sim/host/compute/watchdog.h"
 #include "sim/host/compute/work_counter.h"
 #include "sim/host/pauses/late_threads.h"
 #include "sim/host/tracee/deadlines.h"
@@ -57,7 +59,8 @@ bool SetsTimer(const Call& call) {
 // The dynamic loader makes none of these calls, and nearly every runtime makes one when it starts. The fast path
 // handles none of them, so the answer is the same with and without it.
 bool FollowsLoading(const Call& call) {
-  return call.nr == SYS_getrandom || call.nr == SYS_ioctl || (call.nr == SYS_rt_sigaction && call.args[0] == SIGCHLD);
+  return call.nr == SYS_getrandom || (call.nr == SYS_ioctl && call.args[1] != FIONBIO) ||
+         (call.nr == SYS_rt_sigaction && call.args[0] == SIGCHLD);
 }
 
 // Servers and clients count only locks. Their long computations stay free, so that they do not shift messages.
@@ -96,6 +99,17 @@ bool ChargeCalls(Call& call) {
   PROBE("work: calls are charged");
   call.thread.work.calls = 0;
   call.node.clock.AddWork(kSliceTime);
+  return true;
+}
+
+bool ChargeRealTime(Call& call) {
+  constexpr int64_t kShortestComputation = 2 * kMillisecond;  // page faults and ptrace stops take less
+  if (!call.node.config->charges_real_time) return false;
+  const int64_t used = ComputedBy(call.pid());
+  const int64_t before = std::exchange(call.thread.process->work.real_time, used);
+  if (before == 0 || used - before < kShortestComputation) return false;
+  call.node.clock.AddWork(used - before);
+  SpendTime(call.node, call.thread, kTick);  // timeouts that have expired go first
   return true;
 }
 

@@ -26,4 +26,8 @@ bool IsWorkUsedUp(const Call& call);
 // Holds the thread for the time that the counted operations stand for.
 Outcome ChargeWork(Call& call);
 
+// Advances the clock by a long computation before the call, if the run has HostConfig::charges_real_time. Returns true
+// if the thread now waits before its call.
+bool ChargeRealTime(Call& call);
+
 }  // namespace gyre

@@ -51,11 +51,13 @@
 #include "sim/host/calls/timer.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/counter_fault.h"
+#include "sim/host/code/handler_planting.h"
 #include "sim/host/code/image.h"
 #include "sim/host/code/jvm_model.h"
 #include "sim/host/code/vdso_page.h"
 #include "sim/host/compute/bytecode_counter.h"
 #include "sim/host/compute/watchdog.h"
+#include "sim/host/machine/drawn_machine.h"
 #include "sim/host/network/packet_barrier.h"
 #include "sim/host/pauses/late_threads.h"
 #include "sim/host/pauses/line_stops.h"
@@ -68,6 +70,7 @@
 #include "sim/host/threads/thread_driver.h"
 #include "sim/host/threads/thread_lives.h"
 #include "sim/host/threads/thread_order.h"
+#include "sim/host/threads/timed_loop.h"
 #include "sim/host/threads/turn.h"
 #include "sim/host/threads/yielders.h"
 #include "sim/host/tracee/cpu_time.h"
@@ -96,6 +99,8 @@ class Runner {
   int PrepareToContinue(Thread& thread, int signal);
   bool ResumeAndWait(Thread& thread, int request, int signal, int* status);
   bool FinishesPollFirst(Thread& thread);
+  bool YieldsToWoken(Thread& thread, size_t runnable);
+  std::optional<Turn> AfterStop(Thread& thread, int status);
   // Each returns how the turn has ended; nothing if the thread goes on.
   std::optional<Turn> OnStop(Thread& thread, int status);
   std::optional<Turn> OnStep(Thread& thread);
@@ -113,7 +118,10 @@ class Runner {
   bool IsOver() const { return node_.death.has_value() || node_.stuck.has_value(); }
   void StartWithTheWoken();
   bool MadeRoom();
-  bool IsStepped(const Thread& thread) const { return steps_left_ > 0 || !thread.lateness.planned.empty(); }
+  bool IsStepped(const Thread& thread) const {
+    return steps_left_ > 0 || !thread.lateness.planned.empty() || thread.work.steps_to_fast_read > 0 ||
+           thread.work.streak.probe_steps > 0;
+  }
   void CountStop(Thread& thread) {
     ++node_.stops;
     thread.loop_steps = 0;
@@ -122,6 +130,7 @@ class Runner {
   }
   void BeginTurn() {
     node_.clock.turn_end = node_.now() + kLongestTurn;
+    reads_before_turn_ = node_.clock.page->reads;
     node_.SetClockRate();
   }
 
@@ -130,13 +139,16 @@ class Runner {
   StopWaiter waiter_;
   CallDispatcher calls_;
   SharedCounterFaults counter_faults_;
+  int64_t reads_before_turn_ = 0;
   int64_t steps_left_ = 0;  // single steps until the running thread is preempted; 0: it is not
 };
 
 // A single step that we asked for, and no trap of the program's own.
 bool Runner::IsStep(const Thread& thread, int status) const {
   siginfo_t info;
-  return (node_.config->choose != nullptr || node_.lines != nullptr) && WIFSTOPPED(status) && status >> 8 == SIGTRAP &&
+  const bool may_step =
+      node_.config->choose != nullptr || node_.lines != nullptr || thread.process->work.timed_loop.probes > 0;
+  return may_step && WIFSTOPPED(status) && status >> 8 == SIGTRAP &&
          ptrace(PTRACE_GETSIGINFO, thread.tid, nullptr, &info) == 0 &&
          IsSingleStep(info);
 }
@@ -169,6 +181,8 @@ int Runner::PrepareToContinue(Thread& thread, int signal) {
   }
   DropCopiesBeforeRun(thread, signal);
   counter_faults_.Follow(thread);
+  StopReadsOfTimedLoop(node_, thread);
+  node_.clock.page->trapped_reads = thread.work.trapped_reads;
   const bool to_exit = thread.stops_at_exit || !thread.at_exit.empty();
   auto request = to_exit ? PTRACE_SYSCALL : IsStepped(thread) ? PTRACE_SINGLESTEP : PTRACE_CONT;
   if (request == PTRACE_CONT && node_.lines != nullptr && node_.lines->RequestExitStop(thread)) {
@@ -212,6 +226,22 @@ bool Runner::FinishesPollFirst(Thread& thread) {
   return true;
 }
 
+// `runnable` is the length of the queue before this stop. A call that the kernel has yet to make is checked at its
+// exit.
+bool Runner::YieldsToWoken(Thread& thread, size_t runnable) {
+  if (node_.machine == nullptr || !node_.machine->watches_wake_ups() || !node_.killed.empty()) return false;
+  if (thread.at_call && !thread.answer.has_value()) {
+    const bool may_wake = node_.probe_needed || thread.regs.call() == SYS_close;
+    if (may_wake && thread.leaving == Leaving::kNot) thread.stops_at_exit = node_.probe_needed = true;
+    return false;
+  }
+  if (node_.probe_needed) ProbeHeld();
+  if (node_.run_queue.size() <= runnable || !node_.machine->RunsWokenFirst(thread)) return false;
+  PROBE("scheduler: a woken thread runs first");
+  node_.run_queue.push_back(&thread);
+  return true;
+}
+
 Turn Runner::RunThread(Thread& thread) {
   calls_.ResetCallCount();
   thread.free_polls = FreePollsOf(node_, thread);
@@ -224,7 +254,9 @@ Turn Runner::RunThread(Thread& thread) {
   BeginTurn();
   if (thread.call_is_new) {
     thread.call_is_new = false;
+    const size_t runnable = node_.run_queue.size();
     if (const std::optional<Turn> ended = calls_.OnCall(thread)) return *ended;
+    if (YieldsToWoken(thread, runnable)) return Turn::kYielded;
     if (!FinishesPollFirst(thread) && limits_.TimeIsUp()) return Turn::kCutOff;
   }
   if (!calls_.PrepareCall(thread)) return Turn::kHeld;
@@ -244,6 +276,7 @@ std::optional<Turn> Runner::RunToStop(Thread& thread, int* status) {
   }
   const int signal = std::exchange(thread.signal, 0);
   const bool has_stopped = ResumeAndWait(thread, PrepareToContinue(thread, signal), signal, status);
+  thread.work.trapped_reads = node_.clock.page->trapped_reads;
   calls_.CountFastPathCalls(thread, CloseDesk(node_, thread));
   if (has_stopped) {
     if (thread.state == ThreadState::kHeld) return Turn::kHeld;
@@ -287,35 +320,47 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
     CountStop(thread);
     const bool is_bytecode = status >> 8 == SIGTRAP && IsAtBytecodeStop(thread);
     const int64_t before = node_.now();
+    const size_t runnable = node_.run_queue.size();
     if (const std::optional<Turn> ended = is_bytecode ? OnBytecode(thread) : OnStop(thread, status)) return *ended;
     if (is_bytecode && node_.now() == before) continue;  // a stop for a look must change nothing
-    if (calls_.TakeOnlyCloses()) continue;
-    // The kernel takes a killed process apart in real time. Nobody runs until that is done.
-    if (!node_.killed.empty()) {
-      node_.run_queue.push_front(&thread);
-      return Turn::kYielded;
-    }
-    if (status >> 16 != 0) steps_left_ = StepsUntilPreempted(node_, PreemptionPoint::kCall);
-    if (FinishesPollFirst(thread)) continue;
-    if (limits_.TimeIsUp()) return Turn::kCutOff;
-    if (limits_.IsGivenUp(thread)) return Turn::kStuck;
-    if (NextSignal(node_) <= node_.now() && FireDue(node_) && !(node_.run_queue.empty() && node_.killed.empty())) {
-      node_.run_queue.push_back(&thread);
-      return Turn::kYielded;
-    }
-    // Only where its call was answered: one that is yet to be made may block once others have run.
-    if (node_.now() >= node_.clock.turn_end && thread.answer.has_value()) {
-      if (PROBE_IF("scheduler: a turn of clock reads ends", !IsAlone(node_))) {
-        node_.run_queue.push_back(&thread);
-        return Turn::kYielded;
-      }
-      BeginTurn();
-    }
-    if (!calls_.PrepareCall(thread)) return Turn::kHeld;
+    const bool only_closes = calls_.TakeOnlyCloses();
+    if (!is_bytecode && YieldsToWoken(thread, runnable)) return Turn::kYielded;
+    if (only_closes) continue;
+    if (const std::optional<Turn> ended = AfterStop(thread, status)) return *ended;
   }
 }
 
+std::optional<Turn> Runner::AfterStop(Thread& thread, int status) {
+  // The kernel takes a killed process apart in real time. Nobody runs until that is done.
+  if (!node_.killed.empty()) {
+    node_.run_queue.push_front(&thread);
+    return Turn::kYielded;
+  }
+  if (status >> 16 != 0) steps_left_ = StepsUntilPreempted(node_, PreemptionPoint::kCall);
+  if (FinishesPollFirst(thread)) return std::nullopt;
+  if (limits_.TimeIsUp()) return Turn::kCutOff;
+  if (limits_.IsGivenUp(thread)) return Turn::kStuck;
+  if (NextSignal(node_) <= node_.now() && FireDue(node_) && !(node_.run_queue.empty() && node_.killed.empty())) {
+    node_.run_queue.push_back(&thread);
+    return Turn::kYielded;
+  }
+  const bool was_emulated = status >> 8 == SIGILL && thread.signal == 0;
+  // Only where its call was answered: one that is yet to be made may block once others have run.
+  if (node_.now() >= node_.clock.turn_end && (thread.answer.has_value() || was_emulated)) {
+    if (!was_emulated) CountTurnOfReads(node_, thread, node_.clock.page->reads - reads_before_turn_);
+    if (PROBE_IF("scheduler: a turn of clock reads ends", !IsAlone(node_))) {
+      node_.run_queue.push_back(&thread);
+      return Turn::kYielded;
+    }
+    BeginTurn();
+  }
+  if (!calls_.PrepareCall(thread)) return Turn::kHeld;
+  return std::nullopt;
+}
+
 std::optional<Turn> Runner::OnStep(Thread& thread) {
+  CountProbeStep(node_, thread);
+  if (thread.work.steps_to_fast_read > 0) --thread.work.steps_to_fast_read;
   if (!thread.lateness.planned.empty() && IsLateAfterStep(node_, thread)) return Turn::kLate;
   if (steps_left_ == 0 || --steps_left_ > 0) return std::nullopt;
   node_.run_queue.push_back(&thread);
@@ -381,6 +426,7 @@ void Runner::OnSignal(Thread& thread, int signal) {
   }
   if (node_.trace != nullptr) node_.trace->Note(node_, thread, absl::StrCat("--- ", SignalName(signal), " ---"));
   RepeatInterruptedCall(thread);
+  KeepInterruptedCode(thread);
   if (StopForJobControl(node_, thread, signal)) return;
   const bool leaves = thread.process->code_changes_unseen || thread.process->shares_memory;
   if (leaves && IsFatal(thread, signal)) PrepareEnd(node_, *thread.process);

@@ -23,6 +23,7 @@ namespace {
 
 // A command is held in an endless loop until its time limit, which reports where the loop is.
 constexpr int64_t kLongerThanAnyRun = int64_t{365} * 24 * 3600 * kSecond;
+constexpr size_t kMaxInstructionsOfSpin = 256;
 
 // Names the instruction, and the innermost line of the program's own code.
 void ReportCountingLoop(NodeState& node, Thread& thread, const char* what) {
@@ -95,7 +96,10 @@ bool StopWaiter::CheckForSpinLoop(Thread& thread, bool writes_output, std::optio
   const Found found = LookForEndlessLoop(thread, **time, node_.turns, must_give_way, wait, status);
   if (found == Found::kNothing || found == Found::kStop) return found == Found::kStop;
   if (found == Found::kCountingLoop) {
-    ReportCountingLoop(node_, thread, is_lone ? "long-computation" : "counting-loop");
+    const bool computes = !is_lone && thread.loop_code.size() > kMaxInstructionsOfSpin;
+    ReportCountingLoop(node_, thread, is_lone ? "long-computation" : computes ? "timed-computation" : "counting-loop");
+    // The run is leaky anyway. A program that calibrates its work against the clock can end now.
+    if (computes && must_give_way) node_.clock.AddWork(limit / 4);
     limits_.RestartWallLimit();
   }
   if (is_lone) {

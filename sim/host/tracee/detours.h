@@ -19,6 +19,7 @@ struct Detours {
   uint32_t stops = 0;                                // that the fast path might have avoided
   absl::flat_hash_map<uint64_t, uint32_t> stops_at;  // the same, by call address; looked up only
   std::vector<Island> islands;
+  uint64_t call_instruction = 0;  // the address of a system call instruction in the vDSO
 };
 
 }  // namespace gyre

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +31,7 @@ struct PrivateFile {
   uint64_t number = 0;
   FileTimes times;
   FileRole role = FileRole::kUnknown;
+  std::optional<int64_t> listing_salt;                        // of the hash that orders a directory; 0: the plain order
   std::map<std::pair<int, int>, std::string> socket_options;  // that the kernel has not been given; by level and name
 };
 

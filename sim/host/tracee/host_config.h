@@ -14,6 +14,7 @@
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
 #include "sim/host/clock/virtual_clock.h"
+#include "sim/host/tracee/machine_properties.h"
 #include "sim/host/tracee/pause_points.h"
 #include "sim/host/tracee/relocation.h"
 #include "sim/host/tracee/thread_event.h"
@@ -88,6 +89,9 @@ struct HostConfig {
   bool draws_long_pauses = true;              // false: those that time-outs notice are left to overrides
   Duration aimed_late;                        // the part of `late` that is kept for overrides
   uint32_t runner_loads = 0;                  // no pause before this load of the user's code (runner_start.h)
+  std::optional<MachineChoice> machine;       // with pauses, the seed draws the machine too; unset: the plain machine
+  std::function<void(const MachineEvent&)> varied;  // optional
+  bool charges_real_time = false;             // a computation takes its real CPU time, so the run is not repeatable
   std::function<void(const ThreadEvent&)> watch;  // gets what happens around these; optional
   std::function<void(const PassedPoint&)> at_point;  // optional
   LineListener at_line;                              // optional

@@ -30,6 +30,7 @@ struct ThreadLateness {
   bool has_paused = false;            // since its last turn: the next one does not begin with another pause
   bool gives_lock = false;            // releases Python's GIL after a pause between bytecodes
   bool resumes = false;               // at the call where it paused; that point is already decided
+  bool was_delayed = false;           // before that call, by the machine
   int64_t last_point = 0;             // when it last passed a pause point
   absl::flat_hash_map<uint32_t, uint32_t> visits;  // by site; looked up only
 };

@@ -118,6 +118,7 @@ struct Process {
   bool reaped = false;          // its parent has waited for it
   bool stopped = false;         // by SIGSTOP, until SIGCONT: its threads get no turn
   bool is_paused_by_fault = false;
+  bool is_dying = false;        // its exit status is final, but it cannot be reaped yet (machine/process_delays.h)
   uint64_t branch = 0;          // shared by a child of the node's first process and all descendants of that child
   int stop_news = 0;            // the signal that stopped it, not yet reported by a wait
   bool continue_news = false;   // was continued, not yet reported by a wait
@@ -206,6 +207,7 @@ struct Thread {
 // Ids of the timers that gyre creates for itself.
 inline constexpr int kCpuLimitTimer = -4;
 inline constexpr int kCpuSleepTimer = -5;
+inline constexpr int kSlowKillTimer = -6;
 
 // A POSIX timer, interval timer or alarm, a limit of RLIMIT_CPU, or the end of a sleep on a CPU clock.
 struct SignalTimer {
@@ -288,6 +290,7 @@ class ReportedFindings {
 
 class CallTrace;
 class Disk;
+class DrawnMachine;
 class FutexWait;
 class LineStops;
 class NodeNetwork;
@@ -303,6 +306,7 @@ struct NodeIdentity {
   uint32_t index = 0;
   uint32_t incarnation = 0;
   uint32_t power_failures = 0;  // before this incarnation
+  uint64_t address_salt = 0;    // decides the gaps in each address space; 0: none
   VirtualClock clock;
 };
 
@@ -333,6 +337,7 @@ struct NodeFiles {
   std::string stand_in = "/tmp/.g";  // a file of ours for the time of a call: shorter than any path that it replaces
   ScopedFd root;                 // its root directory, as seen from inside (O_PATH)
   bool has_inotify = false;      // made an inotify descriptor at some time
+  std::set<std::string> watched_paths;  // with inotify, at some time
   RenameCookies cookies;
   Disk* disk = nullptr;          // where faults strike its files; nullptr: nowhere
 };
@@ -379,6 +384,7 @@ struct NodeTimers {
 struct NodeSockets {
   uint16_t next_port = 32768;    // of those that the kernel would pick, for sockets
   uint32_t next_socket_name = 0; // likewise
+  uint16_t port_stride = 1;      // from one such port to the next
   std::shared_ptr<NodeNetwork> network;  // towards other nodes, once it has made a socket
   bool network_failed = false;
   bool awaits_packets = false;   // has sockets whose packets may be on their way when a call returns (packet_barrier.h)
@@ -408,6 +414,7 @@ struct NodeReports {
   std::shared_ptr<PauseWatch> watch; // where its pauses are reported; nullptr: nowhere
   std::shared_ptr<LineStops> lines;  // nullptr: the run has neither pauses nor line coverage
   std::shared_ptr<RunnerStart> runner;  // nullptr: the run has no pauses
+  std::shared_ptr<DrawnMachine> machine;  // nullptr: the plain machine
   PauseBudget pause_budget;
   std::set<std::string> written_xml; // of a user's command: the .xml files that it opened to write, and its reports
   std::set<std::string> connects;    // of a user's command: the first addresses that it connected to

@@ -12,6 +12,7 @@
 #include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/explain/story/machine_words.h"
 #include "tools/explain/story/race_table.h"
 #include "tools/explain/words/layout.h"
 
@@ -85,7 +86,7 @@ ToldPauses PausesOf(const PauseCause& cause) {
   std::vector<const ThreadEvent*> all;
   std::vector<const ThreadEvent*> long_ones;
   for (const ThreadEvent& event : cause.events) {
-    if (event.is_pause()) all.push_back(&event);
+    if (event.is_pause() && event.span > 0) all.push_back(&event);
     if (event.is_pause() && event.span >= kBriefPause) long_ones.push_back(&event);
   }
   if (all.size() <= 2 || long_ones.empty() || long_ones.size() > kMaxDetailedPauses) return {all};
@@ -125,6 +126,12 @@ std::string DisturbanceInWords(const Disturbance& each) {
   return Concat("a fault of ", each.node, " (", each.fault, ", ", length, ") begins while ", packet, " is in flight");
 }
 
+std::vector<std::string> MachineInWords(const PauseCause& cause) {
+  return MachineClauses(cause.machine, [&](const SourceLine& line) {
+    return line.file.empty() ? "" : Concat(FileInWords(line.file, cause.directory), ":", line.number);
+  });
+}
+
 std::string PausesInWords(const PauseCause& cause, const std::string& directory) {
   const auto [pauses, others] = PausesOf(cause);
   std::vector<std::string> clauses;
@@ -139,7 +146,7 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
     sum += pause->span;
   }
   const size_t disturbances = cause.disturbances.size();
-  if (pauses.empty() && disturbances == 0) clauses = {"threads are paused"};
+  if (pauses.empty() && disturbances == 0 && cause.machine.empty()) clauses = {"threads are paused"};
   if (pauses.size() > kMaxDetailedPauses) {
     clauses = {Concat("threads are paused ", pauses.size(), " times, for ", LengthInWords(Duration(sum)), " in total")};
   }
@@ -150,13 +157,17 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
   if (disturbances > kMaxDetailedPauses) {
     clauses.push_back(Concat("there are other delays or faults (", disturbances - kMaxDetailedPauses, ")"));
   }
-  const char* const otherwise = disturbances > 0              ? " Otherwise it passes."
+  std::vector<std::string> machine = MachineInWords(cause);
+  if (machine.size() > kMaxDetailedPauses) machine = {Concat("the machine varies in ", machine.size(), " ways")};
+  clauses.insert(clauses.end(), machine.begin(), machine.end());
+  const bool has_only_pauses = disturbances == 0 && cause.machine.empty();
+  const char* const otherwise = !has_only_pauses              ? " Otherwise it passes."
                                 : pauses.size() + others == 1 ? " Without that pause, it passes."
                                                               : " Without those pauses, it passes.";
   return Concat(
       "The test fails when ", absl::StrJoin(clauses, ", and "),
-      sum < kBriefPause && !pauses.empty() && disturbances == 0 ? ", just long enough for other threads to run first."
-                                                                : ".",
+      sum < kBriefPause && !pauses.empty() && has_only_pauses ? ", just long enough for other threads to run first."
+                                                              : ".",
       cause.is_smallest ? otherwise : " The search did not finish, so fewer or shorter pauses may be enough.");
 }
 
@@ -175,7 +186,7 @@ std::optional<Duration> NeededDelay(const PauseCause& cause) {
   if (cause.kind != PauseCause::Kind::kPauses) return Duration();
   int64_t sum = 0;
   for (const ThreadEvent& event : cause.events) sum += event.is_pause() ? event.span : 0;
-  if (cause.disturbances.empty() && sum == 0) return std::nullopt;
+  if (cause.disturbances.empty() && sum == 0 && cause.machine.empty()) return std::nullopt;
   if (cause.disturbances.empty() && sum < kBriefPause) return Duration();
   for (const Disturbance& each : cause.disturbances) sum += each.length.ns();
   return Duration(sum);
@@ -185,6 +196,7 @@ std::string DelaySentence(const PauseCause& cause, std::string_view separator) {
   const std::optional<Duration> delay = NeededDelay(cause);
   const auto is_fault = [](const Disturbance& each) { return each.kind == Disturbance::Kind::kFault; };
   if (cause.kind != PauseCause::Kind::kPauses || !delay || std::ranges::any_of(cause.disturbances, is_fault)) return "";
+  if (*delay == Duration() && !cause.machine.empty()) return "";
   if (*delay == Duration()) return Concat("This is an ordering bug: it needs no noticeable delay.", separator);
   return Concat("The failure needs a total delay of ", cause.is_smallest ? "" : "at most ", LengthInWords(*delay), ".",
                 separator);
@@ -199,8 +211,15 @@ std::string PauseSentence(const PauseCause& cause) {
       return "The failure depends on random numbers, such as those that set a map's iteration order. The test fails "
              "without any pause, and other seeds pass.";
     case PauseCause::Kind::kPlainOrder:
+      if (const std::vector<std::string> clauses = MachineInWords(cause); !clauses.empty()) {
+        return Concat("The test fails without any pause. It passes when ", clauses[0], ".");
+      }
       return "The test fails without any pause, and passes with some seeds that pause a thread. It relies on "
              "something being slow.";
+    case PauseCause::Kind::kVirtualTime:
+      return "No verdict: the simulation differs from a real machine. A long computation takes no time on gyre's "
+             "clock, "
+             "and the test passes when it takes its real time. Leave this test out, or name it with --ignore.";
     case PauseCause::Kind::kAlways:
       return Concat("The test always fails, regardless of timing and randomness (", cause.seeds,
                     cause.seeds == 1 ? " seed" : " seeds", " tried, also without pauses).");

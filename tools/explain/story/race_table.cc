@@ -153,6 +153,7 @@ std::string ActionInWords(const ThreadEvent& event) {
   const std::string span = LengthInWords(Duration(event.span));
   switch (event.kind) {
     case ThreadEvent::Kind::kLate:
+      if (event.span == 0) return "yields to the woken thread";
       return Concat("is paused for ", span, CodeInWords(event),
                     event.call.empty() ? "" : Concat(" before ", EscapeForTerminal(event.call)));
     case ThreadEvent::Kind::kStalls:

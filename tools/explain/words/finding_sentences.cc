@@ -154,6 +154,9 @@ constexpr Sentence kSentences[] = {
     {"deadlock", Lead::kName, "[is deadlocked]: every thread is blocked, and no timer is pending.{threads}"},
     {"time-limit", Lead::kName,
      "[did not finish] within {now_ns} of virtual time. To allow more, raise --time-limit.{threads}"},
+    {"timed-computation", Lead::kNode,
+     "computed for longer than --step-wall-limit, so gyre advanced its clock in real time. A computation takes no "
+     "virtual time. If the program times its work, as when it calibrates a password hash, configure a fixed amount"},
     {"more-threads", Lead::kNone, "\nand {count} more threads"},
     {"thread-runs", Lead::kNone, "\nthread {thread} ({name}) is running" SOURCE_LINE},
     {"thread-waits", Lead::kNone, "\nthread {thread} ({name}) is blocked in {call}" SOURCE_LINE},
@@ -264,7 +267,8 @@ constexpr Sentence kSentences[] = {
     {"stuck", Lead::kNodeSays,
      "{thread} was still running after {limit_ns} of wall time in one step, at virtual time {now_ns}. Is it in an "
      "infinite loop? To allow more time, raise --step-wall-limit.<\nIts clock advanced by only {advance_ns} in that "
-     "step. If the program benchmarks itself against the clock, turn that off.>"},
+     "step, because a computation takes no virtual time. If the program times its work, as when it calibrates a "
+     "password hash, configure a fixed amount.>"},
     {"surroundings", Lead::kNode, "{loss}"},
     {"terminal", Lead::kNode,
      "used the terminal {path} in a way that gyre cannot control, so the kernel delivered its data with "

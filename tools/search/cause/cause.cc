@@ -10,7 +10,7 @@
 namespace gyre {
 
 constexpr int kCauseFormat = 1;
-constexpr const char* kCauseNames[] = {"pauses", "random-numbers", "plain-order", "always"};
+constexpr const char* kCauseNames[] = {"pauses", "random-numbers", "plain-order", "always", "virtual-time"};
 constexpr const char* kEventNames[] = {"late", "stalls", "runs", "wakes", "times-out", "wants-lock", "ends", "waits"};
 
 static const auto& NamesOfValues(TraceEvent::Kind) { return kEventKinds; }
@@ -66,9 +66,15 @@ static void ListFields(Disturbance& of, auto visit) {
   visit("is_response", of.is_response), visit("step", of.step), visit("program", of.program);
 }
 
+static void ListFields(MachineEvent& of, auto visit) {
+  visit("property", of.property), visit("value", of.value), visit("time_ns", of.time), visit("file", of.line.file);
+  visit("line", of.line.number), visit("earlier_file", of.earlier.file), visit("earlier_line", of.earlier.number);
+}
+
 static void ListFields(PauseCause& of, auto visit) {
   visit("kind", of.kind), visit("seeds", of.seeds), visit("is_smallest", of.is_smallest);
   visit("unsupported", of.unsupported), visit("events", of.events), visit("disturbances", of.disturbances);
+  visit("machine", of.machine);
 }
 
 Json ToJson(const PauseCause& cause) { return EncodeFields(cause); }

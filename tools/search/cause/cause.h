@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/faults/nemesis.h"
+#include "sim/host/tracee/machine_properties.h"
 #include "sim/host/tracee/thread_event.h"
 #include "sim/loop/disturbance.h"
 #include "sim/net/decisions.h"
@@ -153,15 +154,17 @@ inline constexpr char kPausesFile[] = "pauses.json";
 
 struct PauseCause {
   enum class Kind : uint8_t {
-    kPauses,         // the run passes without them
+    kPauses,         // the run passes without them, on the plain machine
     kRandomNumbers,  // it fails without any pause, and other seeds pass without any
-    kPlainOrder,     // seeds pass only with pauses
+    kPlainOrder,     // seeds pass only with pauses, or on another machine
     kAlways,         // no seed passed
+    kVirtualTime,    // the run passes if its computations take their real time
   };
   Kind kind = Kind::kPauses;
   uint64_t seeds = 0;                     // that were tried, for kAlways
   bool is_smallest = false;               // no pause can be removed or shortened
   std::vector<ThreadEvent> events;        // the pauses, and what threads did around them
+  std::vector<MachineEvent> machine;      // that the failure needs; for kPlainOrder, with which the run passes
   std::vector<Disturbance> disturbances;  // that the failure needs, in a run with containers
   std::string directory;                  // of the test; reports name files from there. Not in pauses.json
   // These two are set for kAlways.

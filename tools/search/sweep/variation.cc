@@ -45,6 +45,14 @@ constexpr UsualChoice kUsual[] = {
 
 constexpr char kSchedulesOfServers[] = "episodes episodes episodes episodes episodes bursts";
 
+// With a workload program, each hundred seeds begin small and grow, as in QuickCheck. Most bugs of an application need
+// few operations, and a small failing run is also cheap to shrink. A burst restarts a server dozens of times.
+constexpr uint64_t kSeedsPerGrowth = 100;
+constexpr struct {
+  std::string_view name, value, smaller;
+  uint64_t small_seeds;
+} kGrowth[] = {{"nemesis-schedule", "bursts", "episodes", 8}, {"rate", "100", "30", 8}, {"rate", "30", "10", 4}};
+
 constexpr int64_t kFinest = 1'000'000;
 
 // `text` in units of 1 / scale.
@@ -137,7 +145,8 @@ std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vecto
     if (!fault.empty() && !MayVary(usual.name, config, given, ranges)) continue;
     // A timetable does not wait, and real servers need seconds to recover.
     const bool must_wait = usual.name == std::string_view("nemesis-schedule") && HasTcpClients(config);
-    choices.push_back({usual.name, absl::StrSplit(must_wait ? kSchedulesOfServers : usual.values, ' ')});
+    choices.push_back({usual.name, absl::StrSplit(must_wait ? kSchedulesOfServers : usual.values, ' '),
+                       HasNode(config, &NodeTraits::defines_operations)});
   }
   return choices;
 }
@@ -151,7 +160,11 @@ std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, D
     const size_t index = choice.name != "nemesis-schedule" ? draw.Below(choice.values.size())
                          : seeds.own % 2 == 1              ? 0
                                                            : half + draw.Below(half);
-    const std::string& value = choice.values[index];
+    std::string value = choice.values[index];
+    for (const auto& row : kGrowth) {
+      const bool is_early = choice.grows && (seeds.own - 1) % kSeedsPerGrowth < row.small_seeds;
+      if (is_early && choice.name == row.name && value == row.value) value = row.smaller;
+    }
     if (value != "-") words.insert(words.end(), {Concat("--", choice.name), value});
   }
   const auto has = [&](std::string_view word) { return std::ranges::count(words, word) > 0; };

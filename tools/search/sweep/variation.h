@@ -54,6 +54,7 @@ std::vector<std::string> VaryWords(const std::vector<OptionRange>& ranges, DrawS
 struct OptionChoice {
   std::string name;
   std::vector<std::string> values;
+  bool grows = false;  // the first seeds of each hundred get the cheaper values
 };
 
 // What a sweep draws unless it is told not to: load, delays, losses and the length of faults, as far as they matter to

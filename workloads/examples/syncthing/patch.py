@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Copies `syncthing` from PATH to ./syncthing-patched, without its start-up benchmark. Supports x86-64 only.
 
-The benchmark hashes data until 450 ms have passed. Computation takes almost no virtual time, so in gyre the loop would
-run for minutes.
+The benchmark hashes data until 450 ms have passed. Computation takes almost no virtual time, so in gyre the loop costs
+about 10 s of CPU time at each start. The original works too, but a sweep starts it hundreds of times.
 """
 
 import pathlib

@@ -101,6 +101,8 @@ std::optional<TrapSite> ReadCounterInstruction(absl::Span<const uint8_t> code) {
   return site && site->kind == TrappedKind::kCounter ? site : std::nullopt;
 }
 
+bool EndsWithSpinHint(uint32_t code) { return code == 0xd503203f || code == 0xd5033fdf; }  // YIELD, ISB
+
 void ReadCounter() {
   uint64_t value;
   __asm__ volatile("mrs %0, cntvct_el0" : "=r"(value));

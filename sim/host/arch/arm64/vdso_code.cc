@@ -25,6 +25,7 @@ __asm__(R"(
 .set MONOTONIC, 32
 .set READS, 40
 .set SPREAD, 56
+.set SERVED, 72
 
 .macro BEGIN_AS_IT_WAS name
 .global gyre_vdso_\name
@@ -42,8 +43,11 @@ gyre_vdso_\name\()_end:
 .endm
 
 # Sets x8 to the clock page, whose address is at `page`, and x9 to the new L, or goes to `otherwise`. Changes x10-x12.
-.macro READ_CLOCK page, otherwise
+.macro READ_CLOCK clock, page, otherwise
     ldr x8, \page
+    ldr w9, [x8, SERVED]
+    lsr w9, w9, \clock
+    tbz w9, #0, \otherwise
     ldp x9, x10, [x8, NOW]
     mov w11, #0x8647
     movk w11, #0x61c8, lsl #16
@@ -79,11 +83,8 @@ gyre_vdso_\name\()_end:
 BEGIN clock_gettime
     cmp w0, #11
     b.hi 2f
-    mov w9, #0x8f3              // the clocks that are served here: 0 1 4 5 6 7 11
-    lsr w9, w9, w0
-    tbz w9, #0, 2f
-    READ_CLOCK 4f, 2f
-    mov w10, #0x821             // those of them that show real time: 0 5 11
+    READ_CLOCK w0, 4f, 2f
+    mov w10, #0x821             // the clocks that show real time: 0 5 11
     lsr w10, w10, w0
     tbz w10, #0, 1f
     ldr x10, [x8, REALTIME]
@@ -100,7 +101,7 @@ END clock_gettime
 
 # int gettimeofday(struct timeval* x0, struct timezone* x1)
 BEGIN gettimeofday
-    READ_CLOCK 4f, 3f
+    READ_CLOCK wzr, 4f, 3f
     cbz x0, 1f
     ldr x10, [x8, REALTIME]
     add x9, x9, x10

@@ -39,6 +39,8 @@ std::optional<TrapSite> ReadCounterInstruction(absl::Span<const uint8_t> code) {
   return begins(kRdtsc) || begins(kRdtscp) ? std::optional(site) : std::nullopt;
 }
 
+bool EndsWithSpinHint(uint32_t code) { return code >> 16 == 0x90f3; }  // PAUSE
+
 void ReadCounter() { __builtin_ia32_rdtsc(); }
 
 const char* NameOf(TrappedKind kind) {

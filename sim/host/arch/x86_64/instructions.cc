@@ -35,6 +35,7 @@
 #include <array>
 #include <cstring>
 #include <optional>
+#include <utility>
 
 #include "sim/base/check.h"
 
@@ -120,7 +121,7 @@ class InstructionFinder {
   }
 
   // Those with an opcode in the `length` bytes from `first`.
-  std::vector<TrapSite> Find(size_t first, size_t length) const {
+  std::vector<TrapSite> Find(size_t first, size_t length) {
     std::vector<TrapSite> sites;
     const uint8_t* begin = code_.data();
     const uint8_t* end = begin + first + length;
@@ -189,11 +190,13 @@ class InstructionFinder {
     return after == hints_->offsets.begin() ? 0 : static_cast<size_t>(*std::prev(after));
   }
 
-  std::optional<TrapSite> Confirm(size_t opcode) const {
+  std::optional<TrapSite> Confirm(size_t opcode) {
     const size_t known = KnownStart(opcode);
     if (known == kNoPlace) return Vote(opcode);
     if ((known > 0 && opcode - known < kFarthestStart) || opcode - known < kWindow) {
-      for (size_t at = known; at <= opcode;) {
+      // Candidates ascend, so the decoding continues where it ended for the last one.
+      if (std::exchange(decoded_from_, known) != known) decoded_to_ = known;
+      for (size_t& at = decoded_to_; at <= opcode;) {
         const size_t length = LengthAt(at);
         if (length == 0) return Vote(opcode);
         if (at + length > opcode) return Decode(at, opcode);
@@ -235,6 +238,8 @@ class InstructionFinder {
   const bool all_code_;
   ZydisDecoder full_;
   ZydisDecoder lengths_;
+  size_t decoded_from_ = kNoPlace;
+  size_t decoded_to_ = 0;
 };
 
 }  // namespace

@@ -61,6 +61,11 @@ void Registers::ClearTrapFlag() {
 void SetInstruction(uint64_t address, Registers* regs) { regs->Change().rip = address; }
 void SetStack(uint64_t address, Registers* regs) { regs->Change().rsp = address; }
 uint64_t FramePointer(const Registers& regs) { return regs.machine().rbp; }
+
+void UnwindLeaf(uint64_t top_of_stack, Registers* regs) {
+  SetInstruction(top_of_stack - 1, regs);
+  SetStack(regs->stack() + sizeof top_of_stack, regs);
+}
 uint64_t GoroutineRegister(const Registers& regs) { return regs.machine().r14; }
 
 }  // namespace gyre

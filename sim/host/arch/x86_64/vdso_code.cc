@@ -28,10 +28,14 @@ __asm__(R"(
 .set READS, 40
 .set PROCESSOR, 48
 .set SPREAD, 56
+.set SERVED, 72
 
 # Sets rcx to the new L and r8 to the clock page, or goes to `otherwise` with the arguments as they were. Changes rax.
-.macro READ_CLOCK otherwise
+.macro READ_CLOCK clock, otherwise
     movabs $0x6567615067726579, %r8
+    mov SERVED(%r8), %eax
+    bt \clock, %eax
+    jnc \otherwise
     mov NOW(%r8), %rcx
     imul $0x61c88647, %ecx, %eax
     shr $22, %eax
@@ -76,11 +80,8 @@ gyre_vdso_\name\()_end:
 BEGIN clock_gettime
     cmp $11, %edi
     ja 2f
-    mov $0x8f3, %eax            # the clocks that are served here: 0 1 4 5 6 7 11
-    bt %edi, %eax
-    jnc 2f
-    READ_CLOCK 2f
-    mov $0x821, %eax            # those of them that show real time: 0 5 11
+    READ_CLOCK %edi, 2f
+    mov $0x821, %eax            # the clocks that show real time: 0 5 11
     bt %edi, %eax
     jnc 1f
     add REALTIME(%r8), %rcx
@@ -96,7 +97,7 @@ END clock_gettime
 
 # int gettimeofday(struct timeval* rdi, struct timezone* rsi)
 BEGIN gettimeofday
-    READ_CLOCK 3f
+    READ_CLOCK $0, 3f
     test %rdi, %rdi
     jz 1f
     add REALTIME(%r8), %rcx
@@ -115,7 +116,7 @@ END gettimeofday
 
 # time_t time(time_t* rdi)
 BEGIN time
-    READ_CLOCK 2f
+    READ_CLOCK $0, 2f
     add REALTIME(%r8), %rcx
     SPLIT_SECONDS
     mov %rdx, %rax

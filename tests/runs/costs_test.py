@@ -1,0 +1,127 @@
+#!/usr/bin/env python3
+"""Programs that could cost far more under gyre than natively. The tests count work, and tests/bench measures time."""
+
+import json
+import platform
+import re
+import subprocess
+import unittest
+
+import runs
+
+PLAIN = ("run", "--seed", 1, "--late", 0)
+BENCHMARK = """#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+static double now(void) {
+  struct timespec time;
+  clock_gettime(CLOCK_MONOTONIC, &time);
+  return time.tv_sec + time.tv_nsec / 1e9;
+}
+int main(int argc, char **argv) {
+  unsigned long hash = 1, rounds = 0, work = atol(argv[1]);
+  for (const double start = now(); now() - start < 0.3; ++rounds) {
+    for (unsigned long i = 0; i < work; ++i) hash = (hash ^ i) * 1099511628211;
+  }
+  printf("%lu rounds, hash %lx\\n", rounds, hash);
+}
+"""
+# Doubles the cost of a hash until one call takes 100 ms, as a program that derives a key from a password does.
+CALIBRATION = """import hashlib, time
+rounds, took = 1, 0
+while took < 0.1:
+    rounds, start = 2 * rounds, time.monotonic()
+    hashlib.pbkdf2_hmac("sha256", b"a", b"b", rounds)
+    took = time.monotonic() - start
+"""
+COUNTER = "#include <x86intrin.h>\nint main(void) { for (int i = 0; i < 100000; ++i) __rdtsc(); }\n"
+# An echo node that sends each request to its peer and back, and logs what each system call returns.
+RELAY = """#!/usr/bin/python3 -BS
+import json, select, socket, sys, threading, time
+def serve(listener):
+    while True:
+        with listener.accept()[0] as peer:
+            while data := peer.recvmsg(3000)[0]:
+                peer.sendall(data)
+def attempt(call, *arguments):
+    try:
+        print(str(call(*arguments))[:30], time.monotonic_ns(), file=sys.stderr)
+    except OSError as error:
+        print(error, file=sys.stderr)
+def relay(size):
+    with socket.create_connection((other, 7000)) as peer, select.epoll() as epoll:
+        peer.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        epoll.register(peer, select.EPOLLIN | select.EPOLLET)
+        attempt(peer.recv, 1, socket.MSG_DONTWAIT)
+        attempt(peer.send, bytes(size))
+        attempt(epoll.poll)
+        attempt(peer.recv, 1, socket.MSG_PEEK)
+        attempt(peer.shutdown, socket.SHUT_WR)
+        attempt(peer.send, b"late")
+        attempt(peer.getsockopt, socket.SOL_SOCKET, socket.SO_ERROR)
+        assert len(peer.makefile("rb").read()) == size
+for count, line in enumerate(sys.stdin):
+    message = json.loads(line)
+    body = message["body"]
+    if body["type"] == "init":
+        other = next(name for name in body["node_ids"] if name != body["node_id"])
+        threading.Thread(target=serve, args=(socket.create_server(("", 7000)),)).start()
+    else:
+        relay(5 ** (count % 7))
+    body = {**body, "type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+"""
+# The C library reads these files again for each lookup if their status seems to have changed.
+RESOLVER_FILES = """import os
+for path in ("/etc/nsswitch.conf", "/etc/resolv.conf"):
+    seen = {(s.st_ino, s.st_size, s.st_mtime_ns, s.st_ctime_ns) for s in (os.fstat(os.open(path, os.O_RDONLY)), os.stat(path))}
+    assert len(seen) == 1, (path, seen)
+"""
+
+
+class Costs(runs.RunsTestCase):
+    def build(self, source):
+        subprocess.run(["cc", "-O1", self.write("program.c", source), "-o", self.path("program")], check=True)
+
+    def rounds(self, work):
+        self.build(BENCHMARK)
+        rounds = re.search(r"(\d+) rounds", self.gyre(*PLAIN, "--", "./program", work, status=0).out)[1]
+        self.gyre("replay", status=0)
+        return int(rounds)
+
+    def test_a_loop_that_works_until_a_deadline_makes_few_rounds(self):
+        self.assertLess(self.rounds(20_000), 3000)
+
+    def test_a_loop_that_only_reads_the_clock_is_not_charged_more(self):
+        self.assertGreater(self.rounds(10), 200_000)
+
+    @runs.long
+    def test_one_timed_computation_is_named(self):
+        done = self.gyre(*PLAIN, "--step-wall-limit", 1, "--", "/usr/bin/python3", "-c", CALIBRATION)
+        self.assertIn("If the program times its work", " ".join((done.out + done.err).split()))
+
+    @unittest.skipUnless(platform.machine() == "x86_64", "RDTSC")
+    def test_the_cycle_counter_rarely_stops_the_process(self):
+        self.build(COUNTER)
+        self.gyre(*PLAIN, "--", "./program", status=0)
+        self.assertLess(int(re.search(r'"stops": *(\d+)', self.read("store/latest/run.json"))[1]), 10_000)
+
+    def test_sockets_behave_the_same_with_and_without_the_fast_path(self):
+        self.write("relay.py", RELAY, 0o755)
+        options = ("--node-count", 2, "--rate", 100, "--time-limit", 2, "--latency", 1, "--seed", 1, "--doublecheck", "--json")
+        self.assertEqual(self.gyre("test", "-w", "echo", "--bin", "./relay.py", *options, status=0).json()["grade"], "exact")
+
+    def test_the_resolver_files_seem_unchanged(self):
+        self.gyre(*PLAIN, "--", "/usr/bin/python3", "-c", RESOLVER_FILES, status=0)
+
+    @runs.long
+    def test_the_first_seeds_of_a_workload_program_are_small(self):
+        self.gyre("new", "python", "workload", status=0)
+        self.gyre("sweep", "--seeds", "101-104", "--jobs", 1, "--time-limit", 3, "--nemesis", "none", "--out", "out.jsonl", status=0)
+        counts = [json.loads(line)["operations"] for line in self.read("out.jsonl").splitlines()]
+        self.assertEqual(len(counts), 4)
+        self.assertLess(max(counts), 60)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Counts the reported flaky tests that `gyre run` or a native loop finds with the same CPU time.
 
-flakes.tsv lists the projects. Its column `test` is a regular expression for the name of the reported test.
+flakes.tsv lists the projects. Its columns `test` and `message` are regular expressions for the name of the reported
+test and for its output. A flake counts as found if both match, and the fixing commit does not fail that way.
 For each project, FOLDER has two trees with their dependencies installed and their build caches filled:
 
     NAME/before    the commit before the fix
@@ -31,7 +32,7 @@ from typing import NamedTuple
 # A native loop of a test that sleeps would take hours to use its CPU time.
 WALL_SECONDS_PER_CPU_SECOND = 5
 NATIVE_LIMIT_S = 120
-PAUSE_EVENTS = ("late", "stalls")
+MAX_OTHER_MESSAGES = 4
 ESCAPE_SEQUENCE = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
 # The line that names a failed test in go test, pytest, vitest, jest and TAP, and the lines in mocha.
 FAILED_TEST = re.compile(r"^ *--- FAIL: (\S+)|^(?:FAILED|ERROR) (\S+)|^ FAIL  (.+)|^  ● (?!Console)(.+)|^ *not ok \d+ - (.+)"
@@ -46,9 +47,13 @@ class Project(NamedTuple):
     command: str  # may start with `cd DIRECTORY && `
     test: str
     held_out: str
+    message: str
 
     def is_reported(self, test: str) -> bool:
         return re.search(self.test, test) is not None
+
+    def has_reported_failure(self, output: str) -> bool:
+        return any(map(self.is_reported, failed_tests(output))) and re.search(self.message, output, re.M) is not None
 
 
 class Tree(NamedTuple):
@@ -58,17 +63,15 @@ class Tree(NamedTuple):
 
 
 @dataclass
-class Failure:
-    first_run: int
-    seconds: float  # of CPU time, until the end of the first run that failed
-    runs: int = 0
-
-
-@dataclass
 class Trial:
-    runs: int = 0
-    seconds: float = 0
-    failures: dict[str, Failure] = field(default_factory=dict)
+    seconds: list[float] = field(default_factory=list)  # of CPU time, until the end of each run
+    first_runs: dict[str, int] = field(default_factory=dict)  # by failed test
+    found: int | None = None  # the first run with the reported failure
+    date: str = ""  # gyre's --date for these seeds
+
+
+def failed_tests(output: str) -> set[str]:
+    return {" ".join("".join(groups).split()) for groups in FAILED_TEST.findall(output)}
 
 
 def read_projects() -> list[Project]:
@@ -96,8 +99,8 @@ def cpu_seconds(pid: int) -> float:
     return seconds
 
 
-def run_natively(tree: Tree) -> tuple[float, set[str]]:
-    """Returns the CPU time of one run, and the tests that failed."""
+def run_natively(tree: Tree) -> tuple[float, str]:
+    """Returns the CPU time of one run, and its output if it failed."""
     # gyre disables Go's test cache in the same way.
     environment = {**tree.environment, "GOFLAGS": tree.environment.get("GOFLAGS", "") + " -count=1"}
     with tempfile.TemporaryFile("w+", errors="replace") as output:
@@ -109,29 +112,25 @@ def run_natively(tree: Tree) -> tuple[float, set[str]]:
         seconds = cpu_seconds(run.pid)
         os.killpg(run.pid, signal.SIGKILL)
         if run.wait() == 0:
-            return seconds, set()
+            return seconds, ""
         output.seek(0)
-        names = {" ".join("".join(groups).split()) for groups in FAILED_TEST.findall(ESCAPE_SEQUENCE.sub("", output.read()))}
-    return seconds, names or {"(unnamed failure)"}
+        return seconds, ESCAPE_SEQUENCE.sub("", output.read())
 
 
-def native_loop(tree: Tree, budget: float) -> Trial:
+def native_loop(project: Project, tree: Tree, budget: float) -> Trial:
     """A run that ends after the budget does not count, as with gyre."""
-    trial, end = Trial(), time.monotonic() + budget * WALL_SECONDS_PER_CPU_SECOND
-    while time.monotonic() < end:
-        seconds, names = run_natively(tree)
-        if trial.seconds + seconds > budget:
-            trial.seconds = budget
+    trial, used, end = Trial(), 0.0, time.monotonic() + budget * WALL_SECONDS_PER_CPU_SECOND
+    while trial.found is None and time.monotonic() < end:
+        seconds, output = run_natively(tree)
+        used += seconds
+        if used > budget:
             break
-        trial.runs += 1
-        trial.seconds += seconds
-        for name in names:
-            trial.failures.setdefault(name, Failure(trial.runs, trial.seconds)).runs += 1
+        trial.seconds.append(used)
+        for name in failed_tests(output):
+            trial.first_runs.setdefault(name, len(trial.seconds))
+        if project.has_reported_failure(output):
+            trial.found = len(trial.seconds)
     return trial
-
-
-def gyre_command(gyre: str, tree: Tree, store: str, options: list[str]) -> list[str]:
-    return [gyre, "run", "--date", "2031-05-17", "--jobs", "1", "--keep-going", "--store", store, *options, "--", *tree.command]
 
 
 def read_terminal(terminal: int) -> str | None:
@@ -142,27 +141,26 @@ def read_terminal(terminal: int) -> str | None:
         return None
 
 
-def search(gyre: str, tree: Tree, budget: float) -> Trial:
-    """Interrupts gyre at the budget. gyre then lists the failed tests without a search for their causes.
+def search(gyre: list[str], tree: Tree, budget: float, seeds: range) -> Trial:
+    """Interrupts gyre at the budget or after the seeds. gyre then lists the failed tests without a search for their causes.
 
     stderr is a terminal, because only the status line shows when each seed ends.
     """
     terminal, device = pty.openpty()
-    trial, errors, is_interrupted = Trial(), "", False
-    seconds_at_seed: dict[int, float] = {}
-    with tempfile.TemporaryDirectory() as store, tempfile.TemporaryFile("w+", errors="replace") as report, subprocess.Popen(
-            gyre_command(gyre, tree, store, ["--seeds", "1-1000000", "--time-budget", "86400"]), cwd=tree.directory,
-            env={**tree.environment, "TERM": "xterm"}, stdin=subprocess.DEVNULL, stdout=report, stderr=device) as run:
+    trial, used, errors, is_interrupted = Trial(), 0.0, "", False
+    command = [*gyre, "--keep-going", "--seeds", f"{seeds.start}-9999999", "--time-budget", "86400", "--", *tree.command]
+    with tempfile.TemporaryFile("w+", errors="replace") as report, subprocess.Popen(
+            command, cwd=tree.directory, env={**tree.environment, "TERM": "xterm"}, stdin=subprocess.DEVNULL, stdout=report,
+            stderr=device) as run:
         os.close(device)
         while (text := read_terminal(terminal)) is not None:
             errors += text
             if is_interrupted:
                 continue
-            trial.seconds = max(trial.seconds, cpu_seconds(run.pid))
-            for seeds in re.findall(r"(\d+) seeds?, \d+ s", text):
-                trial.runs = int(seeds)
-                seconds_at_seed.setdefault(trial.runs, trial.seconds)
-            if trial.seconds >= budget:
+            used = max(used, cpu_seconds(run.pid))
+            for count in re.findall(r"(\d+) seeds?, \d+ s", text):
+                trial.seconds += [used] * (int(count) - len(trial.seconds))
+            if used >= budget or len(trial.seconds) >= len(seeds):
                 run.send_signal(signal.SIGINT)
                 is_interrupted = True
         report.seek(0)
@@ -170,63 +168,80 @@ def search(gyre: str, tree: Tree, budget: float) -> Trial:
     os.close(terminal)
     # Each failed test starts a paragraph, and gyre wraps long lines.
     paragraphs = "\n".join(" ".join(paragraph.split()) for paragraph in output.split("\n\n"))
-    listed = re.findall(r"^(.+?): (\d+) of \d+ seeds?, first seed (\d+)", paragraphs, re.M)
+    listed = re.findall(r"^(.+?): \d+ of \d+ seeds?, first seed (\d+)", paragraphs, re.M)
     if not is_interrupted or not (listed or re.search(r"^\d+ seeds? passed", output, re.M)):
         raise SystemExit(f"gyre ended early or without a verdict in {tree.directory}:\n{output}{errors[-1000:]}")
-    for name, runs, seed in listed:
-        trial.failures[name] = Failure(int(seed), seconds_at_seed.get(int(seed), trial.seconds), int(runs))
+    trial.first_runs = {name: int(seed) for name, seed in listed if int(seed) in seeds[:len(trial.seconds)]}
+    trial.date = "".join(re.findall(r"--date '?([-+:T\d]+)", paragraphs)[:1])
     return trial
 
 
-def needed_delay(gyre: str, tree: Tree, seed: int, others: list[str]) -> str:
-    """Lets gyre remove and shorten the pauses of a failing seed, and adds up the remaining pauses."""
-    options = ["--seeds", f"{seed}-{seed}", *(f"--ignore={name}" for name in others)]
+def output_of(gyre: list[str], tree: Tree) -> str:
+    return subprocess.run([*gyre, "--", *tree.command], cwd=tree.directory, env=tree.environment, capture_output=True, text=True,
+                          errors="replace", check=False).stdout
+
+
+def seed_loop(gyre: list[str], project: Project, tree: Tree, budget: float) -> Trial:
+    """gyre lists only the first failing seed of a test. If its message differs, the later seeds run again, free of charge."""
+    trial = rest = search(gyre, tree, budget, range(1, 1_000_000))
+    gyre = [*gyre, "--date", trial.date]
+    for _ in range(MAX_OTHER_MESSAGES):
+        seed = min((seed for name, seed in rest.first_runs.items() if project.is_reported(name)), default=None)
+        if seed is not None and project.has_reported_failure(output_of([*gyre, "--seed", str(seed)], tree)):
+            trial.found = seed
+        if seed in (None, trial.found, len(trial.seconds)):
+            break
+        rest = search(gyre, tree, 2 * budget, range((seed or 0) + 1, len(trial.seconds) + 1))
+    return trial
+
+
+def explain(gyre: list[str], project: Project, tree: Tree, trial: Trial, store: str) -> str:
+    """Returns whether the search for the cause finishes within the default time budget, and its answer."""
+    ignored = [f"--ignore={name}" for name in trial.first_runs if not project.is_reported(name)]
+    start = time.monotonic()
+    output = output_of([*gyre, "--date", trial.date, "--seeds", f"{trial.found}-{trial.found}", *ignored], tree)
+    path = Path(store, "latest/pauses.json")
+    cause = json.loads(path.read_text(encoding="utf-8")) if path.exists() else {"kind": "pauses"}
+    is_finished = cause["kind"] != "pauses" or cause.get("is_smallest")
+    answer = re.findall(r"The (?:test fails|failure depends) .*?\.(?= |$)", " ".join(output.split()))
+    return f"{'finished' if is_finished else 'unfinished'} in {time.monotonic() - start:.0f} s: {''.join(answer[:1])}"
+
+
+def measure(args: argparse.Namespace, tester: str, project: Project, commit: str) -> bool:
+    """Prints one trial, and returns whether it had the reported failure."""
+    tree = open_tree(args.folder.resolve() / project.name / commit, project)
     with tempfile.TemporaryDirectory() as store:
-        subprocess.run(gyre_command(gyre, tree, store, options), cwd=tree.directory, env=tree.environment, capture_output=True,
-                       check=False)
-        path = Path(store, "latest/pauses.json")
-        if not path.exists():
-            return "fails, and gyre found no cause"
-        cause = json.loads(path.read_text(encoding="utf-8"))
-    if cause["kind"] != "pauses":
-        return f"fails without pauses: {cause['kind']}"
-    spans = [event["span_ns"] for event in cause["events"] if event["kind"] in PAUSE_EVENTS]
-    return f"needs {'' if cause['is_smallest'] else 'at most '}{sum(spans) / 1e6:.3f} ms in {len(spans)} pauses"
-
-
-def describe(project: Project, trial: Trial, first: Failure | None, verdict: str) -> str:
-    others = "; ".join(f"{name} ({failure.runs})" for name, failure in trial.failures.items() if not project.is_reported(name))
-    if first is not None:
-        verdict += f" (run {first.first_run}, {first.seconds:.1f} s, {first.runs} in all)"
-    return f"{project.name:16} {trial.runs:4} runs {trial.seconds:5.1f} s  {verdict:38} others: {others or 'none'}"
+        gyre = [os.path.abspath(tester), "run", "--jobs", "1", "--store", store]
+        trial = native_loop(project, tree, args.budget) if tester == "native" else seed_loop(gyre, project, tree, args.budget)
+        result = f"reported failure in run {trial.found}, {trial.seconds[trial.found - 1]:.1f} s" if trial.found else "-"
+        tests = "; ".join(f"{name} ({run})" for name, run in trial.first_runs.items())
+        print(f"{project.name:16} {tester} {commit:6} {len(trial.seconds):4} runs  {result:38} failed: {tests or 'none'}", flush=True)
+        if args.explain and trial.found and tester != "native":
+            print(f"{'':16} {explain(gyre, project, tree, trial, store)}", flush=True)
+    return trial.found is not None
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("folder", type=Path)
-    parser.add_argument("tester", metavar="GYRE", help="a build of gyre, or the word native")
-    parser.add_argument("projects", nargs="*", help="names (default: all)")
-    parser.add_argument("--budget", type=float, default=30, help="CPU seconds for each project (default: 30)")
-    parser.add_argument("--held-out", action="store_true", help="run the held-out projects instead of the others")
-    parser.add_argument("--fixed", action="store_true", help="run the fixing commits, and report the delay that a failure needs")
-    args = parser.parse_intermixed_args()
-    gyre = None if args.tester == "native" else os.path.abspath(args.tester)
-    projects = [project for project in read_projects() if (project.held_out == "yes") == args.held_out]
-    if unknown := set(args.projects) - {project.name for project in projects}:
-        parser.error(f"not among the {'held-out' if args.held_out else 'tuning'} projects: {', '.join(sorted(unknown))}")
-    projects = [project for project in projects if not args.projects or project.name in args.projects]
-    found = 0
-    for project in projects:
-        tree = open_tree(args.folder.resolve() / project.name / ("fixed" if args.fixed else "before"), project)
-        trial = search(gyre, tree, args.budget) if gyre else native_loop(tree, args.budget)
-        reported = [name for name in trial.failures if project.is_reported(name)]
-        first = min((trial.failures[name] for name in reported), key=lambda failure: failure.first_run, default=None)
-        verdict = ("fails" if first else "passes") if args.fixed else ("found" if first else "missed")
-        if args.fixed and gyre and first:
-            verdict = needed_delay(gyre, tree, first.first_run, [name for name in trial.failures if name not in reported])
-        print(describe(project, trial, first, verdict if trial.runs else "no run ended"), flush=True)
-        found += first is not None
-    print(f"{args.tester}: the reported test failed in {found} of {len(projects)} projects")
+    parser.add_argument("testers", metavar="GYRE", nargs="+", help="a build of gyre, or the word native")
+    parser.add_argument("--projects", type=lambda text: text.split(","), default=[], help="A,B,C (default: all)")
+    parser.add_argument("--budget", type=float, default=30, help="CPU seconds for each trial (default: 30)")
+    parser.add_argument("--fixed", action="store_true", help="run the fixing commit even if the flake was missed")
+    parser.add_argument("--explain", action="store_true", help="let gyre find the cause of each reported failure")
+    args = parser.parse_args()
+    projects = {project.name: project for project in read_projects()}
+    if unknown := set(args.projects) - set(projects):
+        parser.error(f"not in flakes.tsv: {', '.join(sorted(unknown))}")
+    table = [["project", "held out", *args.testers]]
+    for name in args.projects or projects:
+        table.append([name, projects[name].held_out])
+        for tester in args.testers:
+            fails = measure(args, tester, projects[name], "before")
+            fix_fails = (fails or args.fixed) and measure(args, tester, projects[name], "fixed")
+            table[-1].append("the fix fails too" if fix_fails else "found" if fails else "missed")
+    table.append(["found", "", *(str(sum(row[2 + i] == "found" for row in table)) for i in range(len(args.testers)))])
+    print("\n".join(f"| {' | '.join(row)} |" for row in table))
 
 
 if __name__ == "__main__":

@@ -76,13 +76,15 @@ def run_natively(program: Program, logs: Path) -> List[str]:
     return [test for test, result in results.items() if result == PASS]
 
 
-def run_under_gyre(program: Program, tests: List[str], gyre: str, logs: Path) -> Comparison:
+def run_under_gyre(program: Program, tests: List[str], gyre: str, logs: Path, seed: int = 0) -> Comparison:
+    """With a seed, the run has that seed's pauses and machine."""
     comparison = Comparison(program, tests)
-    log = log_of(program, logs, "gyre")
+    log = log_of(program, logs, f"seed-{seed}" if seed else "gyre")
 
     def run(some: Sequence[str]) -> Results:
         with tempfile.TemporaryDirectory() as store:
-            options = ["--seed", "1", "--late", "0", "--json", "--time-limit", "3600", "--store", store]
+            options = ["--seed", str(seed)] if seed else ["--seed", "1", "--late", "0"]
+            options += ["--json", "--time-limit", "3600", "--store", store]
             output = capture([gyre, "run", *options, "--", *program.command(some)], program, log)
         last_line = output.rstrip().rsplit("\n", 1)[-1]
         if last_line.startswith("{") and json.loads(last_line).get("grade") == "leaky":

@@ -1,0 +1,138 @@
+#!/usr/bin/env python3
+"""Measures the CPU time and the ptrace stops of one operation of a workload program, natively and under gyre.
+
+Each figure is the difference between a run and one that is ten times as long, which cancels the startup. The native
+control feeds the same operations to the same workload program, one at a time, with the servers on localhost. It does
+not generate or check operations.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import resource
+import shlex
+import shutil
+import socket
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from typing import Any
+
+import tomllib
+
+ROOT = Path(__file__).resolve().parents[2]
+LANGUAGES = ("python", "go", "java", "javascript", "rust")
+RATE = 100  # operations per virtual second
+FIRST_SEEDS = (1, 101, 201, 301, 401)
+
+
+def cpu_seconds() -> float:
+    return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+
+
+def simulate(gyre: Path, *options: object) -> tuple[float, dict[str, Any]]:
+    """Returns the CPU time of a valid run, and its result with the number of stops."""
+    before = cpu_seconds()
+    output = subprocess.check_output([gyre, "test", "--seed", "1", "--json", "--rate", str(RATE), *map(str, options)])
+    used, result = cpu_seconds() - before, json.loads(output.splitlines()[-1])
+    stops: list[int] = []
+    json.loads(Path(result["store"], "run.json").read_bytes(), object_hook=lambda each: stops.append(each.get("stops", 0)))
+    return used, {**result, "stops": sum(stops)}
+
+
+def run_natively(test: dict[str, Any], store: str) -> float:
+    history = [json.loads(line) for line in Path(store, "history.jsonl").read_bytes().splitlines()]
+    bodies = [{"type": "init", "node_id": "workload", "node_ids": ["localhost"]}]
+    bodies += [{"type": "invoke", "node": "localhost", "op": {"f": op["f"], **op["value"]}} for op in history if op.get("type") == "invoke"]
+    before = cpu_seconds()
+    commands = test["service"].values() if "service" in test else [test["serve"]]
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as folder:  # a node's files are in memory too
+        shutil.copytree(".", folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("store", "target"))
+        for script in Path(folder).glob("*.py"):
+            script.write_text(script.read_text(encoding="utf-8").replace('"db"', '"localhost"'), encoding="utf-8")
+        servers = [subprocess.Popen(shlex.split(command), cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+                   for command in commands]
+        try:
+            for _ in range(100):
+                with socket.socket() as probe:
+                    if probe.connect_ex(("127.0.0.1", 8000)) != 0:
+                        time.sleep(0.1)
+            with subprocess.Popen(shlex.split(test["workload"]), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as client:
+                assert client.stdin and client.stdout
+                for number, body in enumerate(bodies, 1):
+                    print(json.dumps({"src": "c1", "dest": "workload", "body": {**body, "msg_id": number}}), file=client.stdin, flush=True)
+                    if (reply := json.loads(client.stdout.readline())["body"]).get("outcome", "ok") != "ok":
+                        sys.exit(f"A native operation failed: {reply}")
+                client.kill()
+        finally:
+            for server in servers:
+                server.kill()
+                server.wait()
+    return cpu_seconds() - before
+
+
+def compare(builds: list[Path], unit: str, seconds: int, *options: object) -> list[dict[str, Any]]:
+    """Prints the cost for each build, and returns the results of the last build's two runs."""
+    for gyre in builds:
+        (short_time, short), (long_time, long) = (simulate(gyre, "--time-limit", limit, *options) for limit in (seconds, 10 * seconds))
+        count = long[unit] - short[unit]
+        print(f"  {gyre}: {(long_time - short_time) / count * 1000:.3f} ms, {(long['stops'] - short['stops']) / count:.1f} stops; "
+              f"{short_time:.1f} s for {short[unit]} {unit}, {long_time:.1f} s for {long[unit]}", flush=True)
+    return [short, long]
+
+
+def measure_operations(builds: list[Path], seconds: int) -> None:
+    text = Path("gyre.toml").read_text(encoding="utf-8")
+    test = tomllib.loads(text)["default"]
+    subprocess.run(test.get("prepare", "true"), shell=True, check=True)
+    Path("gyre.toml").write_text(text.replace("\nprepare", "\n# prepare"), encoding="utf-8")
+    short, long = compare(builds, "operations", seconds, "--nemesis", "none")
+    used = run_natively(test, long["store"]) - run_natively(test, short["store"])
+    print(f"  native: {used / (long['operations'] - short['operations']) * 1000:.3f} ms", flush=True)
+
+
+def measure_sweeps(builds: list[Path]) -> None:
+    """The Python sample, from `gyre sweep` to its saved failure."""
+    for gyre in builds:
+        times = []
+        for first in FIRST_SEEDS:
+            with tempfile.TemporaryDirectory() as folder:
+                subprocess.run([gyre, "new", "python", "workload"], cwd=folder, check=True, capture_output=True)
+                before = cpu_seconds()
+                subprocess.run([gyre, "sweep", "--jobs", "1", "--seeds", f"{first}-{first + 99}"], cwd=folder, check=False, capture_output=True)
+                times.append(cpu_seconds() - before if any(Path(folder).glob("seeds/*.json")) else float("inf"))
+        print(f"  {gyre}: median {statistics.median(times):.1f} s of {', '.join(f'{each:.1f}' for each in times)}", flush=True)
+
+
+def main() -> None:
+    rows = (*LANGUAGES, "redis", "broadcast", "sweep")
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("builds", metavar="GYRE", type=lambda text: Path(text).resolve(), nargs="+")
+    parser.add_argument("--only", action="append", choices=rows)
+    parser.add_argument("--seconds", type=int, default=4, help="virtual seconds of the shorter run (default: 4)")
+    options = parser.parse_args()
+    os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+    for row in options.only or rows:
+        print(row, flush=True)
+        with tempfile.TemporaryDirectory() as folder:
+            os.chdir(folder)
+            if row in LANGUAGES:
+                subprocess.run([options.builds[-1], "new", row, "workload"], check=True, capture_output=True)
+                measure_operations(options.builds, options.seconds)
+            elif row == "redis":
+                shutil.copytree(ROOT / "docs/guides/workers", ".", dirs_exist_ok=True)
+                measure_operations(options.builds, options.seconds)
+            elif row == "broadcast":
+                compare(options.builds, "messages", 2, "-w", "broadcast", "--node-count", 25, "--latency", 10,
+                        "--bin", ROOT / "build/tests/nodes/cpp-broadcast-flood")
+            else:
+                measure_sweeps(options.builds)
+
+
+if __name__ == "__main__":
+    main()

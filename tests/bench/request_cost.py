@@ -23,7 +23,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-import tomllib
+import tomllib  # type: ignore[import]  # Python 3.11; mypy checks for an older version
 
 ROOT = Path(__file__).resolve().parents[2]
 LANGUAGES = ("python", "go", "java", "javascript", "rust")
@@ -47,7 +47,7 @@ def simulate(gyre: Path, *options: object) -> tuple[float, dict[str, Any]]:
 
 def run_natively(test: dict[str, Any], store: str) -> float:
     history = [json.loads(line) for line in Path(store, "history.jsonl").read_bytes().splitlines()]
-    bodies = [{"type": "init", "node_id": "workload", "node_ids": ["localhost"]}]
+    bodies: list[dict[str, Any]] = [{"type": "init", "node_id": "workload", "node_ids": ["localhost"]}]
     bodies += [{"type": "invoke", "node": "localhost", "op": {"f": op["f"], **op["value"]}} for op in history if op.get("type") == "invoke"]
     before = cpu_seconds()
     commands = test["service"].values() if "service" in test else [test["serve"]]

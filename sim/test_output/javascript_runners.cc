@@ -22,12 +22,17 @@ bool IsTapResult(std::string_view line) {
 TestFailure OfTapResult(Lines section) {
   std::string_view test = TextAfter(TextAfter(LineAt(section, 0), "ok "), " ");
   if (test.starts_with("- ")) test.remove_prefix(2);
+  test = test.substr(0, test.rfind(" # time="));
   if (LineAt(section, 1) != "---") return WithMessage(test, "");
   const Lines report = section.subspan(0, FindPrefix(section, 0, "..."));
   const size_t error = FindPrefix(report, 0, "error: ");
   const std::string_view value = TextAfter(LineAt(report, error), "error: ");
   if (value.starts_with('|')) return WithMessage(test, MessageAt(report, error + 1));
   return WithMessage(test, value.size() < 2 ? value : value.substr(1, value.size() - 2));
+}
+
+bool IsAnnounced(Lines lines, std::string_view test) {
+  return FindPrefix(lines, 0, Concat("# Subtest: ", test)) < lines.size();
 }
 
 TestFailure OfJestSection(Lines section) {
@@ -46,6 +51,8 @@ TestResults ReadTap(Lines lines) {
   TestResults results;
   size_t outermost = 0;
   size_t failed_indent = 0;  // of the last failure, until the result of its parent
+  size_t assertions = 0;     // the last failures that are not tests
+  const bool has_subtests = IsAnnounced(lines, "");
   for (const Lines section : Sections(lines, IsTapResult)) {
     const size_t indent = IndentOf(section[0]);
     outermost += indent == 0 ? 1 : 0;
@@ -56,8 +63,16 @@ TestResults ReadTap(Lines lines) {
     failed_indent = indent;
     // A parent fails with its subtest. Node.js says whether the parent has another reason.
     const std::string_view type = LineAt(section, FindPrefix(section, 0, "failureType: "));
-    if (!is_parent || (!type.empty() && !Contains(type, "subtestsFailed")))
-      results.failures.push_back(OfTapResult(section));
+    TestFailure failure = OfTapResult(section);
+    if (is_parent && assertions > 0) {
+      results.failures.resize(results.failures.size() + 1 - std::exchange(assertions, 0));
+      results.failures.back() = WithMessage(failure.test, std::string(results.failures.back().test));
+    } else if (!is_parent || (!type.empty() && !Contains(type, "subtestsFailed"))) {
+      // node-tap and Perl announce each subtest. Its other results are assertions, such as "should be equal".
+      const bool is_assertion = indent > 0 && has_subtests && type.empty() && !IsAnnounced(lines, failure.test);
+      assertions = is_assertion ? assertions + 1 : 0;
+      results.failures.push_back(std::move(failure));
+    }
   }
   const std::optional<size_t> planned = SumOfSummaries(
       lines, [](std::string_view line) { return line.starts_with("1.."); },

@@ -117,6 +117,14 @@ TEST_CASE("a JUnit report replaces output that names no test, unless the report 
   CHECK_FALSE(ReadTestResults("", {report.substr(0, report.size() / 2)}).is_complete());
 }
 
+TEST_CASE("the failed assertions of a TAP subtest count as that test") {
+  const std::string output =
+      "# Subtest: flush\n    not ok 1 - should be equal\n    not ok 2 - is open\n    1..2\n"
+      "not ok 1 - flush # time=14.8ms\n1..1\n";
+  CHECK(ListedFailures(ReadTestResults(output)) == "flush");
+  CHECK(FindTestFailure(output).assertion == "should be equal");
+}
+
 TEST_CASE("an error of a JUnit report is a failure") {
   const std::string report =
       R"(<testsuite errors="1"><testcase name="setup"><error message="no db"/></testcase></testsuite>)";

@@ -544,6 +544,14 @@ std::vector<uint32_t> Servers::UnfinishedTests() const {
   return tests;
 }
 
+bool Servers::HasGrowingBacklog(const RunTotals& now) {
+  // A user who sets the limit expects that many messages.
+  if (config_->max_messages != SimulationConfig::kDefaultMaxMessages || !backlog_.IsDue(now.messages)) return false;
+  uint64_t backlog = queue_->size();
+  for (const Server& server : servers_) backlog += server.inbox.size() + server.node->progress().lines_unread;
+  return backlog_.Multiplies(now, backlog, config_->nodes.size());
+}
+
 std::pair<std::string, uint64_t> Servers::BusiestSender() const {
   NodeId busiest = ids_.front();
   for (const NodeId id : ids_) {

@@ -25,6 +25,7 @@
 #include "sim/loop/container_engine.h"
 #include "sim/loop/coverage.h"
 #include "sim/loop/simulation_config.h"
+#include "sim/loop/storm.h"
 #include "sim/net/envelope.h"
 #include "sim/net/packet_transit.h"
 #include "sim/net/transit.h"
@@ -162,6 +163,8 @@ class Servers {
   std::vector<uint32_t> UnfinishedTests() const;
   // Who sent the most messages, and how many: where to look when they go round and round.
   std::pair<std::string, uint64_t> BusiestSender() const;
+  // Whether the nodes seem to be in an endless loop of messages (storm.h).
+  bool HasGrowingBacklog(const RunTotals& now);
 
  private:
   struct Server {
@@ -257,6 +260,7 @@ class Servers {
   bool has_runner_started_ = false;
   std::function<void(uint32_t, std::string_view, Instant)> log_listener_;
   std::function<void(uint32_t, Instant)> leader_listener_;
+  BacklogWatch backlog_;
 };
 
 }  // namespace gyre

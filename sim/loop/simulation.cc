@@ -504,7 +504,6 @@ void Simulation::End(EndReason reason, Json facts, Instant now) {
   Enter(Phase::kEnd, now);
 }
 
-// A run that may still be valid only ends at max_messages.
 bool Simulation::IsStorm(Instant now) const {
   return invalid_since_.has_value() &&
          IsStormBetween(*invalid_since_, {now, transit_.sent(), clients_.operations()}, config_.nodes.size());
@@ -538,6 +537,9 @@ void Simulation::CheckBudgets(Instant now) {
     End(EndReason::kMessageLimit, WithBusiestSender(std::move(facts)), now);
   } else if (IsStorm(now)) {
     End(EndReason::kMessageStorm, StormFacts(), now);
+  } else if (!invalid_since_.has_value() &&
+             servers_.HasGrowingBacklog({now, transit_.sent(), clients_.operations()})) {
+    End(EndReason::kMessageStorm, WithBusiestSender(Json::ObjectOf({{"what", "message-loop"}, {"sent", sent()}})), now);
   } else if (events_at_instant_ >= config_.max_events_at_one_instant) {
     Json facts = Json::ObjectOf({{"what", "livelock"}, {"events", events_at_instant_}, {"at_ns", now.ns()}});
     End(EndReason::kLivelock, WithBusiestSender(std::move(facts)), now);

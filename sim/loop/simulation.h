@@ -40,7 +40,7 @@ enum class EndReason : uint8_t {
   kCompleted,     // the generator ended and every operation completed
   kSetupFailed,   // a node did not answer init or setup: see `end_facts`
   kMessageLimit,  // max_messages
-  kMessageStorm,  // the run was invalid already, and its nodes sent ever more messages
+  kMessageStorm,  // the nodes sent ever more messages
   kLivelock,      // max_events_at_one_instant
   kStuck,         // a step's wall limit: no digest
   kInterrupted,   // the caller's `interrupted` flag, or its `until`

@@ -38,7 +38,8 @@ struct SimulationConfig {
   std::string driver;
   uint32_t concurrency = 1;  // client threads
   NetworkConfig network;
-  uint64_t max_messages = 10'000'000;
+  static constexpr uint64_t kDefaultMaxMessages = 10'000'000;
+  uint64_t max_messages = kDefaultMaxMessages;
   uint64_t max_events = UINT64_MAX;  // ends the run like max_messages
   uint64_t max_events_at_one_instant = 1'000'000;
   size_t max_line_bytes = 16u << 20;

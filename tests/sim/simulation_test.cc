@@ -160,6 +160,13 @@ TEST_CASE("a run that is invalid ends when it drowns in messages; one that may b
   CHECK(storm(false).reason == EndReason::kMessageLimit);
 }
 
+TEST_CASE("with the default limit, messages that multiply end a run that may be valid") {
+  TinyRun run(3, [](uint32_t) { return std::make_unique<StormNode>(false); });
+  const SimulationResult result = run.Run();
+  CHECK(result.reason == EndReason::kMessageStorm);
+  CHECK(result.net.all.send < 1'000'000);
+}
+
 TEST_CASE("many messages are no storm while time goes on") {
   TinyRun run(5, [](uint32_t) { return std::make_unique<HeartbeatNode>(); });
   run.load.generator = Some("echo", 100);

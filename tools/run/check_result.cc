@@ -125,7 +125,7 @@ Validity ValidityOf(const SimulationResult& simulation) {
       valid = Validity::kInvalid;
       break;
     case EndReason::kMessageLimit:
-    case EndReason::kMessageStorm:  // a finding has already made the run invalid
+    case EndReason::kMessageStorm:
     case EndReason::kLivelock:
     case EndReason::kStuck:
     case EndReason::kInterrupted:

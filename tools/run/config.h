@@ -17,6 +17,7 @@
 #include "sim/faults/fault_plan.h"
 #include "sim/host/tracee/machine_properties.h"
 #include "sim/host/tracee/relocation.h"
+#include "sim/loop/simulation_config.h"
 #include "sim/net/decisions.h"
 #include "sim/net/network.h"
 #include "sim/nodes/node_spec.h"
@@ -389,7 +390,7 @@ struct RunConfig {
       Option(&longest_outage, Duration(),
              {.name = "longest-outage",
               .takes = "SECONDS",
-              .help = "Extend a run for an outage this long (default: 3600, or 0 with --time-limit)",
+              .help = "Limit for one long outage, which extends the run (default: 3600; none if you set --time-limit)",
               .page = HelpPage::kFaults});
   Duration converge_within = Option(&converge_within, Seconds(10), {.name = "converge-within",
                                                                     .takes = "SECONDS",
@@ -436,10 +437,11 @@ struct RunConfig {
                                         .help = "Scheduler: fifo, random, pct or late",
                                         .page = HelpPage::kFaults,
                                         .choices = "fifo late pct random"});
-  Duration late = Option(&late, kUsualLate, {.name = "late",
-                                             .takes = "MS",
-                                             .help = "Longest pause for --thread-schedule late",
-                                             .page = HelpPage::kFaults});
+  Duration late = Option(&late, kUsualLate,
+                         {.name = "late",
+                          .takes = "MS",
+                          .help = "With --thread-schedule late: total delay that pauses can add to one wait",
+                          .page = HelpPage::kFaults});
   std::vector<std::string> sources = Option(&sources, {}, {.name = "sources",
                                                            .takes = "A,+B,-C",
                                                            .help = "Source paths for pauses and coverage",
@@ -454,7 +456,7 @@ struct RunConfig {
   RunnerStart runner_start;
   std::optional<MachineChoice> machine;  // of `gyre run`; a run that an earlier release stored has the plain machine
 
-  uint64_t max_messages = Option(&max_messages, 10'000'000,
+  uint64_t max_messages = Option(&max_messages, SimulationConfig::kDefaultMaxMessages,
                                  {.name = "max-messages",
                                   .takes = "N",
                                   .help = "End as unknown after this many messages",

@@ -346,6 +346,10 @@ constexpr Sentence kSentences[] = {
     {"message-limit", Lead::kNone,
      "the run reached its limit of {sent} messages{at}. " BUSIEST
      ". Look for messages that trigger each other in an endless loop, or raise --max-messages."},
+    {"message-loop", Lead::kNone,
+     "messages keep multiplying, and {sent} have been sent. " BUSIEST
+     ". They seem to trigger each other in an endless loop. Does a node forward a message that it has already seen? To "
+     "let the run continue, raise --max-messages."},
     {"storm", Lead::kNone,
      "the run has been invalid since {since_ns}, and {sent} messages have been sent since then<, {an_operation} per "
      "operation>. " BUSIEST ". Look for a node that sends several messages for each one it receives."},

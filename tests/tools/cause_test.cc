@@ -127,26 +127,6 @@ TEST_CASE("facts of a run, in words") {
        "@logged-leads-term-upon"},
       {"clock-back", "1 fault {'f':'skew-clock','clocks':{'n1':{'jump':2000000000}}}; 5 fault {'f':'reset-clock'}",
        "@clock-went-back"},
-      {"replaced",
-       "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 5 log n2 * MASTER MODE enabled; "
-       "9 fault {'f':'stop-partition'}; 20 send c1 n0 {'type':'put'}; 21 get 0; 21 send n0 c1 {'type':'ok'}",
-       "@answered-ok-though-taken"},
-      {"cut-off",
-       "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'put'}; 21 get 0; "
-       "21 send n0 c1 {'type':'ok'}",
-       "@answered-ok-without-waiting"},
-      {"cut-off",  // after it has waited for a message
-       "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'put'}; 21 get 0; "
-       "21 send n0 n0 {'type':'copy'}; 25 get 1; 25 send n0 c1 {'type':'ok'}",
-       ""},
-      {"cut-off",  // a read, while nothing has happened on the other side
-       "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'read'}; 21 get 0; "
-       "21 send n0 c1 {'type':'ok'}",
-       ""},
-      {"cut-off",
-       "2 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 5 send c1 n1 {'type':'put'}; 6 get 0; "
-       "6 send n1 c1 {'type':'ok'}; 20 send c1 n0 {'type':'read'}; 21 get 2; 21 send n0 c1 {'type':'ok'}",
-       "@answered-ok-without-waiting-2"},
       {"bad-disk",
        "0 start n0; 1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 c1 {'type':'error'}; "
        "2 find n0 {'what':'disk-error','error':'EIO','call':'fsync','file':'log'}; 5 send c1 n0 {'type':'put'}; "

@@ -10,22 +10,20 @@ namespace {
 struct KnownLine {
   std::string_view part;
   std::string_view meaning;  // # stands for the number that follows the part
-  LoggedRole role = LoggedRole::kNone;
 };
 
 constexpr KnownLine kKnownLines[] = {
     // etcd, and other users of its Raft library
     {" became candidate at term ", "starts an election in term #"},
-    {" became follower at term ", "becomes a follower in term #", LoggedRole::kFollower},
-    {" became leader at term ", "becomes leader of term #", LoggedRole::kLeader},
+    {" became follower at term ", "becomes a follower in term #"},
+    {" became leader at term ", "becomes leader of term #"},
     {" stepped down to follower since quorum is not active", "steps down because it lost its quorum"},
     // Redis and its Sentinels
     {" +odown master ", "has a quorum that agrees the master is down"},
     {" +sdown master ", "suspects that the master is down"},
     {" +switch-master ", "learns of a new master"},
-    {" MASTER <-> REPLICA sync: Flushing old data", "discards its data to resync from the master",
-     LoggedRole::kFollower},
-    {" MASTER MODE enabled", "becomes master", LoggedRole::kLeader},
+    {" MASTER <-> REPLICA sync: Flushing old data", "discards its data to resync from the master"},
+    {" MASTER MODE enabled", "becomes master"},
 };
 
 }  // namespace
@@ -44,7 +42,7 @@ std::string LogLineInWords(std::string_view line) {
 }
 
 std::string MeaningOfLogLine(std::string_view words) {
-  for (const auto& [part, meaning, role] : kKnownLines) {
+  for (const auto& [part, meaning] : kKnownLines) {
     const size_t at = words.find(part);
     if (at == std::string_view::npos) continue;
     const std::string_view rest = words.substr(at + part.size());
@@ -57,13 +55,6 @@ bool IsAccessLogLine(std::string_view line) {
   const size_t version = line.find(" HTTP/");
   return version != std::string_view::npos &&
          line.find("\" ", version) == version + std::string_view(" HTTP/1.1").size();
-}
-
-LoggedRole RoleInLogLine(std::string_view words) {
-  for (const KnownLine& known : kKnownLines) {
-    if (words.find(known.part) != std::string_view::npos) return known.role;
-  }
-  return LoggedRole::kNone;
 }
 
 }  // namespace gyre

@@ -17,8 +17,4 @@ std::string MeaningOfLogLine(std::string_view words);
 // Whether the line is in the Common Log Format of web servers: ... "GET / HTTP/1.1" 200 ...
 bool IsAccessLogLine(std::string_view line);
 
-// The role that a server announces in such a line.
-enum class LoggedRole : uint8_t { kNone, kLeader, kFollower };
-LoggedRole RoleInLogLine(std::string_view words);
-
 }  // namespace gyre

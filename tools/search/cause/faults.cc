@@ -1,12 +1,11 @@
-// Facts about faults: what a node had just done when it was killed, disk and clock faults that affected it, and
-// responses that it sent while partitioned.
+// Facts about faults: what a node had just done when it was killed, and the pauses, disk faults and clock faults
+// that affected it.
 #include <algorithm>
 #include <cstdlib>
 
 #include "sim/faults/fault_names.h"
 #include "sim/faults/nemesis.h"
 #include "tools/search/cause/facts.h"
-#include "tools/trace/log_line.h"
 
 namespace gyre {
 namespace {
@@ -61,7 +60,6 @@ void KeepWrites(const Fact& fact, Remedies* remedies) {
   remedies->Default("nothing-lost", decisions);
 }
 
-void LiftThird(const Fact& fact, Remedies* remedies) { remedies->Without(fact.third); }
 void SpareThird(const Fact& fact, Remedies* remedies) { remedies->Spares(fact.third, fact.nodes[0]); }
 
 // event: a death; earlier: an answer that the node had just given.
@@ -90,12 +88,6 @@ constexpr Pattern kClockDrifts{"clock-drifts", Pattern::Sort::kMishap, 4, SpareT
 // event: a node's message for one of the failure's operations, soon after a pause;
 // third: the pause; amount: its length in ns.
 constexpr Pattern kWokeUp{"woke-up", Pattern::Sort::kMishap, 4, SpareThird, nullptr, Pattern::Proof::kTied};
-// event: an answer that a node gave a client by itself; third: a partition; nodes: those out of the node's reach, at
-// least half of all.
-constexpr Pattern kCutOff{"cut-off", Pattern::Sort::kMishap, 4, LiftThird};
-// event: a node's answer for one of the failure's operations; earlier: the line by which another node had taken over;
-// third: the partition that kept this from the first.
-constexpr Pattern kReplaced{"replaced", Pattern::Sort::kMishap, 5, LiftThird};
 
 bool Lists(const Json* names, const std::string& name) {
   return names != nullptr && std::count(names->AsArray().begin(), names->AsArray().end(), Json(name)) > 0;
@@ -116,7 +108,6 @@ class FaultFinder {
     Life& life = lives_[event.node];
     life.has_worked = life.has_worked || (event.is_sent() && event.time > trace_.main_start);
     if (event.kind == TraceEvent::Kind::kSend) Send(id, &life);
-    if (event.kind == TraceEvent::Kind::kLog) Log(id, &life);
     if (event.kind == TraceEvent::Kind::kFinding) Find(id, &life);
     if (event.kind == TraceEvent::Kind::kDeath) Die(id, &life);
     if (event.kind != TraceEvent::Kind::kStart) return;
@@ -143,33 +134,12 @@ class FaultFinder {
     bool has_worked = false;        // in the main phase; until then it has nothing to forget
     EventId promise = kNoEvent;     // the last answer for one of the failure's operations
     EventId answer = kNoEvent;      // the last one to a client
-    EventId served = kNoEvent;      // the last of these that was no error
     std::vector<Fact> disk_faults;  // since the last power failure
     EventId skew = kNoEvent;
     int64_t ahead = 0;  // ns, of its clock
     EventId pause = kNoEvent;
     Instant resumed = Instant::Max();
-    std::vector<uint32_t> out_of_reach;
-    Fact replaced;  // has no event; cleared once the node has logged a role
   };
-
-  void Log(EventId id, Life* life) {
-    const LoggedRole role = RoleInLogLine(trace_[id].text);
-    if (role != LoggedRole::kNone) life->replaced = {};
-    if (role != LoggedRole::kLeader) return;
-    for (const uint32_t other : life->out_of_reach) lives_[other].replaced = {kNoEvent, id, partition_};
-  }
-
-  // An adapter forwards the response of whichever server it contacted.
-  void FindReplaced(EventId answer) {
-    const EventId read = trace_[answer].trigger;
-    for (const EventId id : {answer, read == kNoEvent ? kNoEvent : trace_[read].send}) {
-      if (id == kNoEvent || trace_[id].node >= lives_.size()) continue;
-      Fact fact = lives_[trace_[id].node].replaced;
-      fact.event = id;
-      if (fact.earlier < id) return facts_->Note(kReplaced, {}, std::move(fact));
-    }
-  }
 
   void Send(EventId id, Life* life) {
     const TraceEvent& event = trace_[id];
@@ -183,29 +153,7 @@ class FaultFinder {
     if (!trace_.IsClient(event.peer) || event.root == kNoEvent) return;
     life->answer = id;
     if (event.said.type == "error") return;
-    life->served = id;
     for (Fact& fault : life->disk_faults) fault.earlier = std::min(fault.earlier, id);
-    if (may_matter) FindReplaced(id);
-    FindCutOff(id, *life);
-  }
-
-  // Removing a partition removes all its effects, so the response itself must be unsafe.
-  void FindCutOff(EventId id, const Life& life) {
-    const TraceEvent& event = trace_[id];
-    if (2 * life.out_of_reach.size() < lives_.size() || event.root < partition_) return;
-    if (!facts_->symptom().carriers.empty()) return;  // an element may be passed on after the answer
-    if (event.trigger == kNoEvent || trace_[event.trigger].send != event.root) return;
-    const auto has_moved_on = [&](uint32_t other) {
-      return lives_[other].served != kNoEvent && lives_[other].served > partition_;
-    };
-    const bool is_read = trace_[event.root].said.type == "read";
-    if (is_read && std::none_of(life.out_of_reach.begin(), life.out_of_reach.end(), has_moved_on)) return;
-    Trait& trait = facts_->TraitOf(kCutOff, {event.shape});
-    if (!facts_->symptom().Involves(event)) {
-      ++trait.tally.hits;  // not a suspect: removing the partition would not show that this response matters
-    } else {
-      facts_->Note(trait, {.event = id, .third = partition_, .nodes = life.out_of_reach});
-    }
   }
 
   void Die(EventId id, Life* life) {
@@ -268,13 +216,10 @@ class FaultFinder {
   void Strike(EventId id) {
     const Json fault = DetailsOf(trace_[id]);
     const std::string& f = fault.Find("f")->AsString();
-    if (f == act_name::kStartPartition) partition_ = id;
-    // Overlapping faults end one by one. Only the latest partition, and the latest pause of each node, are followed.
+    // Overlapping faults end one by one. Only the latest pause of each node is followed.
     const auto ends = [&](EventId begin) { return begin != kNoEvent && IdOf(DetailsOf(trace_[begin])) == IdOf(fault); };
-    const bool changes_links = f == act_name::kStartPartition || (f == act_name::kStopPartition && ends(partition_));
     for (uint32_t node = 0; node < lives_.size(); ++node) {
       Life& life = lives_[node];
-      if (changes_links) life.out_of_reach = OutOfReach(fault.Find("grudge"), node);
       if (f == act_name::kSkewClock) Skew(id, fault.Find("clocks")->Find(trace_.endpoints[node].name), node);
       if (f == act_name::kResetClock && life.ahead != 0) Jump(id, -life.ahead, node);
       if (f == act_name::kResume && ends(life.pause)) life.resumed = std::min(life.resumed, trace_[id].time);
@@ -282,16 +227,6 @@ class FaultFinder {
       life.pause = id;
       life.resumed = Instant::Max();
     }
-  }
-
-  std::vector<uint32_t> OutOfReach(const Json* grudge, uint32_t node) const {
-    std::vector<uint32_t> others;
-    for (uint32_t other = 0; other < lives_.size() && grudge != nullptr; ++other) {
-      const std::string& one = trace_.endpoints[node].name;
-      const std::string& two = trace_.endpoints[other].name;
-      if (Lists(grudge->Find(one), two) || Lists(grudge->Find(two), one)) others.push_back(other);
-    }
-    return others;
   }
 
   void Skew(EventId id, const Json* clock, uint32_t node) {
@@ -312,8 +247,7 @@ class FaultFinder {
 
   RunFacts* const facts_;
   const Trace& trace_;
-  std::vector<Life> lives_;  // of the nodes under test, which are the first endpoints
-  EventId partition_ = kNoEvent;
+  std::vector<Life> lives_;              // of the nodes under test, which are the first endpoints
   Instant last_group_ = Instant::Max();  // when the nodes of the last kAllRestarted ended
 };
 

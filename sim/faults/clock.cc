@@ -6,6 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
+#include "sim/faults/rounded_time.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -94,22 +95,22 @@ std::string ProblemWithClocks(const Fault& fault, const std::vector<std::string>
 }
 
 // "jumps back by 2.500s"
-std::string ClockInWords(const Json& clock) {
-  const auto by = [](const Json& value) {
-    return Concat(value.AsInt() < 0 ? "back" : "forwards", " by ", ToString(Duration(std::abs(value.AsInt()))));
+std::string ClockInWords(const Json& clock, TimeFormat format) {
+  const auto by = [&](const Json& value) {
+    return Concat(value.AsInt() < 0 ? "back" : "forwards", " by ", format(Duration(std::abs(value.AsInt()))));
   };
   if (const Json* jump = clock.Find(kJump)) return Concat("jumps ", by(*jump));
   if (const Json* strobe = clock.Find(kStrobe)) {
-    return Concat("strobes ", by(*strobe), " every ", ToString(Duration(clock.Find(kEvery)->AsInt())));
+    return Concat("strobes ", by(*strobe), " every ", format(Duration(clock.Find(kEvery)->AsInt())));
   }
   const int64_t drift = clock.Find(kDrift)->AsInt();
   return Concat("is ", drift < 0 ? "slow" : "fast", " by ", std::abs(drift), " ppm");
 }
 
-std::string ClocksInWords(const Fault& fault) {
+std::string ClocksInWords(const Fault& fault, TimeFormat format) {
   std::string words;
   for (const auto& [name, clock] : fault.details.Find(kClocks)->AsObject()) {
-    words += Concat(words.empty() ? "" : "; ", name, " ", ClockInWords(clock));
+    words += Concat(words.empty() ? "" : "; ", name, " ", ClockInWords(clock, format));
   }
   return words;
 }
@@ -140,7 +141,7 @@ absl::StatusOr<NemesisRecord> Skew(const Fault& fault, Cluster& cluster) {
                             .drift_ppm = drift == nullptr ? 0 : drift->AsInt()});
   }
   if (any) cluster.TookPlace(Concat("clock ", fault.kind));
-  return NemesisRecord{fault.kind, ClocksInWords(fault)};
+  return NemesisRecord{fault.kind, ClocksInWords(fault, ToString)};
 }
 
 absl::StatusOr<NemesisRecord> Reset(const Fault&, Cluster& cluster) {
@@ -160,7 +161,7 @@ extern constinit const Nemesis kClockNemesis{
               .apply = Skew,
               .draw = DrawClocks,
               .problem = ProblemWithClocks,
-              .words = ClocksInWords},
+              .words = [](const Fault& fault) { return ClocksInWords(fault, RoundedText); }},
     .end = {.f = act_name::kResetClock, .example = R"({"at": 0, "f": "reset-clock"})", .apply = Reset},
     .sets_level = [](const Fault&) { return true; },
 };

@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
+#include "sim/faults/rounded_time.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -107,20 +108,20 @@ Lag LagOf(const Fault& fault) {
 }
 
 // "into n1 n2 by 1.250s", ", growing over 2.500s", "; nothing out of them after 5.000s"
-std::string LagInWords(const Lag& lag) {
+std::string LagInWords(const Lag& lag, TimeFormat format) {
   std::string words = lag.inbound ? "into " : "out of ";
   words += absl::StrJoin(lag.nodes, " ");
   if (lag.peers.has_value()) words += Concat(lag.inbound ? " from " : " to ", absl::StrJoin(*lag.peers, " "));
   if (lag.by == kHeld) {
     words += ", held until the end";
   } else if (lag.by > Duration() || lag.bytes_per_second == 0) {
-    words += Concat(" by ", ToString(lag.by));
+    words += Concat(" by ", format(lag.by));
   }
   if (lag.bytes_per_second > 0) words += Concat(" at ", lag.bytes_per_second, " bytes per second");
-  if (lag.over > Duration()) words += Concat(", growing over ", ToString(lag.over));
+  if (lag.over > Duration()) words += Concat(", growing over ", format(lag.over));
   if (!lag.breaks_after.has_value()) return words;
   words += lag.inbound ? "; nothing out of" : "; nothing into";
-  return Concat(words, lag.nodes.size() == 1 ? " it" : " them", " after ", ToString(*lag.breaks_after));
+  return Concat(words, lag.nodes.size() == 1 ? " it" : " them", " after ", format(*lag.breaks_after));
 }
 
 absl::StatusOr<NemesisRecord> StartLag(const Fault& fault, Cluster& cluster) {
@@ -131,7 +132,7 @@ absl::StatusOr<NemesisRecord> StartLag(const Fault& fault, Cluster& cluster) {
     return !IsAimedAt(fault, static_cast<uint32_t>(node), cluster);
   });
   cluster.Slow(lag, Concat("lag ", fault.kind));
-  return NemesisRecord{fault.kind, LagInWords(lag)};
+  return NemesisRecord{fault.kind, LagInWords(lag, ToString)};
 }
 
 absl::StatusOr<NemesisRecord> StopLag(const Fault&, Cluster& cluster) {
@@ -155,7 +156,7 @@ extern constinit const Nemesis kLagNemesis{
               .apply = StartLag,
               .draw = DrawLag,
               .problem = ProblemWithLag,
-              .words = [](const Fault& fault) { return LagInWords(LagOf(fault)); },
+              .words = [](const Fault& fault) { return LagInWords(LagOf(fault), RoundedText); },
               .lasts = Lasts},
     .end = {.f = act_name::kStopLag, .example = R"({"at": 0, "f": "stop-lag"})", .apply = StopLag},
     .is_standard = true,

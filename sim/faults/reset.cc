@@ -5,6 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
+#include "sim/faults/rounded_time.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -42,7 +43,7 @@ std::string ProblemWithResets(const Fault& fault, const std::vector<std::string>
 std::string ResetsInWords(const Fault& fault) {
   const Json* every = fault.details.Find(kResetEvery);
   const std::vector<int64_t> cuts = CutsOf(fault);
-  return Concat(NodesInWords(fault), every == nullptr ? "" : Concat(", every ", ToString(Duration(every->AsInt()))),
+  return Concat(NodesInWords(fault), every == nullptr ? "" : Concat(", every ", RoundedText(Duration(every->AsInt()))),
                 cuts.empty() ? "" : ", then new connections after message ", absl::StrJoin(cuts, ", "));
 }
 

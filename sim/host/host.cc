@@ -246,7 +246,7 @@ class ProcessHost : public Host {
     const bool published = config_.PublishesPortsTo(spec);
     const auto [made, is_new] = filters_.try_emplace({watch_memory, spec.command.has_value(), published});
     FilterOptions options{.watch_memory = watch_memory,
-                          .file_changes = config_.disk_use.changes,
+                          .file_changes = config_.disk_use.changes || config_.watches_code_from.has_value(),
                           .file_reads = config_.disk_use.reads,
                           .closing = true,
                           .owners = spec.command.has_value(),

@@ -39,6 +39,7 @@
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/sandbox.h"
 #include "sim/host/start/shared_volumes.h"
+#include "sim/host/threads/code_watch.h"
 #include "sim/host/threads/scheduler.h"
 #include "sim/host/threads/standstill.h"
 #include "sim/host/threads/thread_lives.h"
@@ -308,6 +309,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   NodeState& node = *state_;
   const int64_t start = std::max(now.ns(), busy_until_);
   node.clock.step_start = start;
+  CodeWatch::StartIfDue(node);
   if (node.runner != nullptr) FollowRunner(node, start);
   PassIdleTime(node, LatestDue(node, start));
   // The clock of a command shows its date when it first runs.
@@ -362,6 +364,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   const bool ends = node.death.has_value() || node.stuck.has_value();
   const bool loses_power = node.death.has_value() && node.death->by_fault && disk_->loses_power();
   if (ends) result.wake_at = LocalInstant::Max();
+  if (ends && node.code != nullptr) node.code->AtCrashPoint();
   if (ends && !loses_power) CloseSockets();
   if (node.network != nullptr) result.packets = node.network->TakePackets();
   const int64_t end = node.now();
@@ -496,6 +499,7 @@ StepResult ProcessNode::End(LocalInstant now, bool loses_power) {
   if (state_ == nullptr) return result;
   NodeState& node = *state_;
   SearchJitCode();
+  CodeWatch::BeforeKill(node, nullptr, now.ns());
   if (!node.death.has_value()) node.death = KilledByUs();
   node.out.Drain();
   node.err.Drain();

@@ -13,6 +13,7 @@
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/network/node_network.h"
 #include "sim/host/process_node.h"
+#include "sim/host/threads/code_watch.h"
 #include "sim/host/tracee/node_addresses.h"
 
 namespace gyre {
@@ -165,6 +166,7 @@ void ProcessNode::ApplyProcessFault(const ProcessFault& fault) {
   const auto& [process, name] = candidates[fault.chance % candidates.size()];
   const bool kills = fault.action == ProcessFault::Action::kKill;
   node.Find("process", kills ? "process-killed" : "process-paused", {{"command", name}, {"pid", process->ns_pid}});
+  if (kills) CodeWatch::BeforeKill(node, process, node.clock.step_start);
   if (kills) return KillOutright(node, *process);
   process->is_paused_by_fault = !process->stopped;
   StopProcess(node, *process, SIGSTOP);

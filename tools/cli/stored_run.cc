@@ -20,6 +20,7 @@
 #include "tools/run/workload_program.h"
 #include "tools/store/call_file.h"
 #include "tools/store/requests_file.h"
+#include "tools/trace/stacks_file.h"
 #include "tools/variants/moved_pauses.h"
 #include "tools/web/plot/cycle_picture.h"
 
@@ -162,6 +163,7 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
   const std::string& directory = options.surroundings.directory;
   if (directory.empty() || (run.status == ExitStatus::kValid && !options.write_valid)) return run;
   run.files.Update(WriteRun(directory, run.record, run.result));
+  run.files.Update(WriteStacks(directory, run.result.code_events));
   PictureCounts counts;
   const absl::StatusOr<std::vector<std::string>> pictures = WritePictures(
       Concat(directory, "/", kPicturesDirectory), run.result.simulation.history, run.result.anomalies, &counts);

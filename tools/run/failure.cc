@@ -52,6 +52,8 @@ FailureMatch Compare(const Failure& saved, const Failure& now, bool is_edited) {
     return saved.place == now.place || (is_edited && has_message) ? kSame : kOther;
   const bool has_source = IsSameText(saved.source, now.source, is_edited) || (is_edited && !saved.test.empty());
   if (!has_source || saved.test != now.test) return kOther;
+  // An edit may rename the function of a crash, and earlier releases stored none.
+  if (!is_edited && !saved.place.empty() && !now.place.empty() && saved.place != now.place) return kOther;
   if (has_message) return kSame;
   return saved.anomaly == "command-failed" || !saved.test.empty() ? kSameTest : kOther;
 }
@@ -68,7 +70,8 @@ std::string SiteOf(const Failure& failure) {
 
 std::string NameOf(const Failure& failure) {
   const std::string site = SiteOf(failure);
-  return site.empty() ? failure.anomaly : Concat(failure.anomaly, " (", site, ")");
+  const std::string function = failure.place.empty() || failure.place == site ? "" : Concat(" in ", failure.place);
+  return site.empty() ? failure.anomaly : Concat(failure.anomaly, function, " (", site, ")");
 }
 
 Failure WithoutOutput(Failure failure) {

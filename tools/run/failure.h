@@ -24,7 +24,7 @@ struct Failure {
   std::string anomaly = {};  // empty: the run has no problem
   std::string source = {};   // the failed command or client, or how a node ended: "exit 2"
   std::string test = {};
-  std::string place = {};     // of a workload's violated invariant: "seats.py:30"
+  std::string place = {};     // of a violated invariant, "seats.py:30"; or the function of a crash
   std::string message = {};   // secrets are masked first, and then values that vary between runs
   std::string checksum = {};  // replaces a message that may quote a private value
   // The witness. A changed program passes only if these run again.

@@ -8,6 +8,7 @@
 #include "sim/test_output/error_line.h"
 #include "sim/test_output/runners.h"
 #include "tools/base/console.h"
+#include "tools/run/crash.h"
 
 namespace gyre {
 namespace {
@@ -137,6 +138,9 @@ Failure FailureOf(const RunResult& result, const ValueMasker& secrets) {
   }
   Failure failure = first.anomaly != nullptr ? FailureOfAnomaly(*first.anomaly, {&first.anomaly->witness, &secrets})
                                              : FailureOfFinding(*first.finding, {&first.finding->facts, &secrets});
+  if (const CodeEvent* crash = FatalCrashOf(result); crash != nullptr && first.finding != nullptr) {
+    if (const CodeFrame* frame = FrameOfCrash(*crash)) failure.place = Shortened(frame->line.function, kSiteColumns);
+  }
   failure.witness =
       WitnessStepsOf(result.simulation.history, NamedOperations(first.anomaly ? first.anomaly->witness : Json()));
   return failure;

@@ -17,6 +17,7 @@
 #include "sim/test_output/error_line.h"
 #include "tools/base/console.h"
 #include "tools/run/containers.h"
+#include "tools/run/crash.h"
 #include "tools/run/delay_tape.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/fault_request.h"
@@ -122,6 +123,8 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.at_line = surroundings.at_line;
   host.prints = surroundings.prints;
   host.printed = surroundings.printed;
+  host.code_events = std::make_shared<std::vector<CodeEvent>>();
+  host.watches_code_from = surroundings.watches_code_from;
   host.driver = surroundings.driver;
   host.has_native_cpu = config.cpu != kVirtualCpu;
   host.relocation = config.relocation;
@@ -390,12 +393,10 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   const absl::StatusOr<std::vector<FinishedSetup>> setups = RunSetups(config);
   if (!specs.ok() || !setups.ok()) return specs.ok() ? setups.status() : specs.status();
   for (const FinishedSetup& setup : *setups) (*specs)[setup.node].first_files = setup.files;
-  const Chooser choose = [&door](std::string_view kind, uint64_t key, Instant now, int64_t otherwise,
-                                 absl::FunctionRef<int64_t(Draw&)> draw) {
-    return door->Choose(kind, key, now, otherwise, draw);
-  };
+  const Chooser choose = [&door](auto... arguments) { return door->Choose(arguments...); };
   HostConfig host_config = HostConfigOf(config, surroundings);
   AddChooser(config, choose, &host_config);
+  const std::shared_ptr<std::vector<CodeEvent>> code_events = host_config.code_events;
   if (docker != nullptr) docker->AddTo(&host_config);
   absl::StatusOr<std::vector<std::unique_ptr<Node>>> made = host.MakeNodes(std::move(host_config), *specs);
   if (!made.ok()) return made.status();
@@ -438,6 +439,8 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
 
   RunResult result = ResultOf(config, *std::move(simulation), census.get(), tests);
   result.files = files.Close();
+  result.code_events = std::move(*code_events);
+  StartStacksAtAssertions(&result);
   if (docker != nullptr) docker->Report(&result);
   if (absl::Status status = AddVerdict(config, program, tests, &result); !status.ok()) return status;
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();

@@ -58,6 +58,7 @@ struct RunSurroundings {
   LineListener at_line;
   std::vector<LinePrint> prints;
   PrintListener printed;
+  std::optional<int64_t> watches_code_from;
   ThreadDriver* driver = nullptr;
   Director* director = nullptr;  // borrowed; the one exception: it changes the run, and can list its changes
   // Called in the child process that becomes the workload program outside the simulation.

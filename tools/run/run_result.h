@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "checkers/verdict.h"
+#include "sim/host/tracee/code_event.h"
 #include "sim/host/tracee/logged_call.h"
 #include "sim/loop/simulation.h"
 #include "sim/test_output/test_list.h"
@@ -52,7 +53,8 @@ struct RunResult {
   std::string leak;
   std::set<std::string> unpaused;  // the programs in which gyre could not pause the user's code
   std::vector<NodeReport> nodes;
-  std::string call_digest;  // one string over all nodes
+  std::vector<CodeEvent> code_events;  // as in HostConfig
+  std::string call_digest;             // one string over all nodes
   // The regular files that the nodes opened read-only or mapped: path and XXH3, sorted.
   std::vector<std::pair<std::string, std::string>> manifest;
   std::vector<Decision> unmatched_overrides;

@@ -47,8 +47,9 @@ CallDesk* DeskOf(const Process& process) {
 
 // Whether each of the node's calls must be seen, or something must be done at each stop.
 bool NeedsStops(const NodeState& node, const Process& process) {
-  return node.config->differ || node.trace != nullptr || node.awaits_packets || node.reaches_outside ||
-         node.kernel_signals || process.has_signalfd || process.has_own_filter || SharesDatagramPort(node);
+  return node.config->differ || node.trace != nullptr || node.code != nullptr || node.awaits_packets ||
+         node.reaches_outside || node.kernel_signals || process.has_signalfd || process.has_own_filter ||
+         SharesDatagramPort(node);
 }
 
 // Whether the fast path may handle this call, judging by its arguments.

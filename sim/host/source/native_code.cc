@@ -13,6 +13,7 @@
 #include "sim/host/source/debug_file.h"
 #include "sim/host/source/dwarf_index.h"
 #include "sim/host/source/elf_sections.h"
+#include "sim/host/source/own_code.h"
 #include "sim/host/tracee/elf_image.h"
 #include "sim/host/tracee/place.h"
 #include "sim/host/tracee/remote.h"
@@ -105,21 +106,23 @@ void NativeCode::AddModules() {
   dwfl_report_end(dwfl_, nullptr, nullptr);
 }
 
-std::vector<uint64_t> NativeCode::Stack(const Registers& registers) {
+std::vector<uint64_t> NativeCode::Stack(const Registers& registers, bool skips_handlers) {
   AddModules();
   unwinding_.registers = &registers;
   is_attached_ = is_attached_ || dwfl_attach_state(dwfl_, nullptr, unwinding_.pid, &kStoppedThread, &unwinding_);
-  std::vector<uint64_t> stack;
+  using Walk = std::pair<std::vector<uint64_t>, bool>;
+  Walk walk = {{}, skips_handlers};
   const auto add = [](Dwfl_Frame* frame, void* argument) -> int {
-    auto& addresses = *static_cast<std::vector<uint64_t>*>(argument);
+    auto& [addresses, skips] = *static_cast<Walk*>(argument);
     Dwarf_Addr address = 0;
     bool is_exact = false;
     if (!dwfl_frame_pc(frame, &address, &is_exact)) return DWARF_CB_ABORT;
+    if (is_exact && skips) addresses.clear();
     addresses.push_back(is_exact ? address : address - 1);  // a return address may belong to the next line
     return addresses.size() < kMaxFrames ? DWARF_CB_OK : DWARF_CB_ABORT;
   };
-  if (is_attached_) dwfl_getthread_frames(dwfl_, unwinding_.pid, add, &stack);
-  return stack;
+  if (is_attached_) dwfl_getthread_frames(dwfl_, unwinding_.pid, add, &walk);
+  return walk.first;
 }
 
 std::vector<SourceLine> NativeCode::LinesAt(uint64_t address) {
@@ -136,6 +139,27 @@ std::vector<SourceLine> NativeCode::LinesAt(uint64_t address) {
   SourceLine line = go->second.LineAt(address - moved);
   if (line.file.empty() || go->second.IsOfGo(line)) return {};
   return {std::move(line)};
+}
+
+std::vector<CodeFrame> NativeCode::FramesAt(uint64_t address) {
+  Dwfl_Module* module = dwfl_addrmodule(dwfl_, address);
+  if (module == nullptr) return {};
+  const std::string binary = dwfl_module_info(module, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr);
+  std::vector<SourceLine> lines = IsRuntimeBinary(binary) ? std::vector<SourceLine>() : LinesAt(address);
+  const bool is_runtime = IsRuntimeBinary(binary) || (lines.empty() && go_.contains(module));
+  if (lines.empty()) lines.emplace_back();
+  if (lines.back().function.empty()) {
+    GElf_Off offset = 0;
+    GElf_Sym symbol{};
+    const char* name = dwfl_module_addrinfo(module, address, &offset, &symbol, nullptr, nullptr, nullptr);
+    if (name != nullptr && offset < symbol.st_size) lines.back().function = Demangled(name);
+  }
+  std::vector<CodeFrame> frames;
+  frames.reserve(lines.size());
+  for (SourceLine& line : lines) {
+    frames.push_back({std::move(line), binary, is_runtime ? CodeFrame::Owner::kRuntime : CodeFrame::Owner::kUser});
+  }
+  return frames;
 }
 
 std::string NativeCode::Describe(uint64_t address) {

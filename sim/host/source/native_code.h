@@ -15,6 +15,7 @@
 
 #include "sim/host/arch/registers.h"
 #include "sim/host/source/go_lines.h"
+#include "sim/host/tracee/code_event.h"
 #include "sim/host/tracee/thread_event.h"
 
 struct Dwfl;
@@ -33,7 +34,10 @@ class NativeCode {
   NativeCode& operator=(const NativeCode&) = delete;
 
   // An address in each frame of the stopped thread that has these registers, the innermost first.
-  std::vector<uint64_t> Stack(const Registers& registers);
+  // With `skips_handlers`, the stack begins with the frame that the first signal interrupted.
+  std::vector<uint64_t> Stack(const Registers& registers, bool skips_handlers = false);
+  // One frame for each of LinesAt, or else one with the symbol. `binary` is a path. `owner` is kRuntime or kUser.
+  std::vector<CodeFrame> FramesAt(uint64_t address);
   // The line of the instruction, then the call sites that it was inlined into. Empty without debug information, and
   // within Go's own library.
   std::vector<SourceLine> LinesAt(uint64_t address);

@@ -19,6 +19,7 @@ namespace {
 
 // Programs whose debug information stays open; a suite may start thousands.
 constexpr size_t kMaxImages = 16;
+constexpr size_t kMaxFramesOfKind = 32;  // native, or of a script
 
 SourceLine FirstOwnLine(const OwnCode& own, const std::vector<SourceLine>& lines) {
   const auto is_own = [&](const SourceLine& line) { return line.number > 0 && own.Has(line.file); };
@@ -51,6 +52,7 @@ struct SourceFinder::Image {
   std::optional<NativeCode> native;
   std::optional<NativeCode> all_code;                   // with the debug files of libraries, which are slow to read
   absl::flat_hash_map<uint64_t, SourceLine> own_lines;  // by address; looked up only
+  absl::flat_hash_map<uint64_t, std::vector<CodeFrame>> frames_at;  // likewise
 };
 
 SourceFinder::SourceFinder(const std::vector<std::string>& sources, const std::string& project)
@@ -116,14 +118,49 @@ std::string SourceFinder::CodeAt(const Process& process, uint64_t address) {
   return image.all_code->Describe(address);
 }
 
+std::vector<SourceLine> SourceFinder::ScriptLinesOf(Image& image, const Thread& thread, const Registers& registers) {
+  if (image.python.has_value()) return PythonFrames(*image.python, thread);
+  if (!image.v8.has_value() && image.frames_at.empty()) image.v8 = FindV8(image.pid);
+  if (!image.v8.has_value()) return {};
+  return JavaScriptFrames(*image.v8, image.pid, registers, [](auto&) { return true; });
+}
+
+std::vector<CodeFrame> SourceFinder::Frames(const Thread& thread, bool is_crash) {
+  using Owner = CodeFrame::Owner;
+  Image& image = ImageOf(*thread.process);
+  Registers registers;
+  if (!registers.Read(thread.tid)) return {};
+  std::vector<SourceLine> script = ScriptLinesOf(image, thread, registers);
+  const bool is_interpreter = image.python.has_value() || image.v8.has_value();
+  std::vector<CodeFrame> frames;
+  if (is_crash || !is_interpreter) {
+    if (!image.all_code.has_value()) image.all_code.emplace(image.pid, std::not_fn(IsRuntimeBinary));
+    for (const uint64_t address : image.all_code->Stack(registers, is_crash)) {
+      const auto [known, is_new] = image.frames_at.try_emplace(address);
+      if (is_new) known->second = image.all_code->FramesAt(address);
+      frames.insert(frames.end(), known->second.begin(), known->second.end());
+      if (frames.size() >= kMaxFramesOfKind) break;
+    }
+  }
+  script.resize(std::min(script.size(), kMaxFramesOfKind));
+  for (SourceLine& line : script) frames.push_back({std::move(line)});
+  for (CodeFrame& frame : frames) {
+    const bool is_own = frame.line.file.empty() ? !is_interpreter && own_.Has(frame.binary) : own_.Has(frame.line.file);
+    if (frame.owner == Owner::kUser && !is_own) frame.owner = Owner::kLibrary;
+    frame.binary.erase(0, frame.binary.rfind('/') + 1);
+  }
+  return frames;
+}
+
+std::vector<CodeFrame> SourceFinder::FramesOf(const Thread& thread) { return Frames(thread, false); }
+
+std::vector<CodeFrame> SourceFinder::FramesOfCrash(const Thread& thread) { return Frames(thread, true); }
+
 std::vector<std::string> SourceFinder::StackOf(const Thread& thread) {
   Image& image = ImageOf(*thread.process);
   Registers registers;
   if (!registers.Read(thread.tid)) return {};
-  if (!image.python.has_value() && !image.v8.has_value()) image.v8 = FindV8(image.pid);
-  std::vector<SourceLine> lines;
-  if (image.python.has_value()) lines = PythonFrames(*image.python, thread);
-  if (image.v8.has_value()) lines = JavaScriptFrames(*image.v8, image.pid, registers, [](auto&) { return true; });
+  const std::vector<SourceLine> lines = ScriptLinesOf(image, thread, registers);
   std::vector<std::string> frames;
   frames.reserve(lines.size());
   for (const SourceLine& line : lines) {

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "sim/host/source/own_code.h"
+#include "sim/host/tracee/code_event.h"
 #include "sim/host/tracee/node_state.h"
 #include "sim/host/tracee/thread_event.h"
 
@@ -29,12 +30,18 @@ class SourceFinder {
   SourceLine LineOfInstruction(const Thread& thread);
   // One line of text for each frame, the innermost first: of Python or JavaScript if there are any, otherwise native.
   std::vector<std::string> StackOf(const Thread& thread);
+  // The frames of Python or JavaScript in their interpreters, and otherwise native frames.
+  std::vector<CodeFrame> FramesOf(const Thread& thread);
+  // Native frames without signal handlers, and then any frames of Python or JavaScript.
+  std::vector<CodeFrame> FramesOfCrash(const Thread& thread);
   // As NativeCode::Describe.
   std::string CodeAt(const Process& process, uint64_t address);
 
  private:
   struct Image;
   Image& ImageOf(const Process& process);
+  static std::vector<SourceLine> ScriptLinesOf(Image& image, const Thread& thread, const Registers& registers);
+  std::vector<CodeFrame> Frames(const Thread& thread, bool is_crash);
   const SourceLine& LineAt(Image& image, uint64_t address);
 
   const OwnCode own_;

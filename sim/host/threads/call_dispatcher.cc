@@ -15,6 +15,7 @@
 #include "sim/host/calls/signal.h"
 #include "sim/host/machine/drawn_machine.h"
 #include "sim/host/pauses/late_threads.h"
+#include "sim/host/threads/code_watch.h"
 #include "sim/host/threads/computation.h"
 #include "sim/host/threads/slow_start.h"
 #include "sim/host/threads/timed_loop.h"
@@ -40,6 +41,11 @@ FilterOptions CallDispatcher::Filter() const {
           .owners = node_.spec->command.has_value(),
           .is_container = node_.spec->container.has_value(),
           .published = node_.config->PublishesPortsTo(*node_.spec)};
+}
+
+bool CallDispatcher::StopsOnlyForWatch(const Call& call, const CallRow* row) const {
+  return node_.config->watches_code_from.has_value() && row != nullptr && row->stops_for == StopsFor::kFileChanges &&
+         !IsWatched(call.nr, call.args, Filter());
 }
 
 bool CallDispatcher::SeesAll() const { return node_.trace != nullptr && node_.trace->sees_all(); }
@@ -131,6 +137,10 @@ std::optional<Turn> CallDispatcher::OnCall(Thread& thread) {
   // The action of SIGTRAP matters only to line_stops.h, so this stop must have no effect either.
   const bool is_for_lines = call.nr == SYS_rt_sigaction && call.args[0] == SIGTRAP;
   only_closes_ = row != nullptr && (row->stops_for == StopsFor::kCopies || is_for_lines) && !SeesAll();
+  if (StopsOnlyForWatch(call, row)) {
+    if (node_.code != nullptr) node_.code->BeforeCall(call);
+    only_closes_ = true;
+  }
   if (only_closes_) return std::nullopt;
   const bool is_absent = row == nullptr || row->rule == CallRule::kRefuse;
   if (is_absent && IsReported(call.nr)) node_.unsupported.insert(CallName(call.nr));
@@ -167,6 +177,7 @@ std::optional<Turn> CallDispatcher::DelayOrHandle(Call& call, const CallRow& row
     return Turn::kLate;
   }
   ChargeTimedLoop(call);
+  if (node_.code != nullptr) node_.code->BeforeCall(call);
   const std::optional<Outcome> replaced = machine == nullptr ? std::nullopt : machine->BeforeCall(call);
   return Apply(thread, replaced.has_value() ? *replaced : row.handler(call), row);
 }

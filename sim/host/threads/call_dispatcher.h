@@ -50,6 +50,7 @@ class CallDispatcher {
   std::optional<Turn> DelayOrHandle(Call& call, const CallRow& row);
   std::optional<Turn> Apply(Thread& thread, const Outcome& outcome, const CallRow& row);
   FilterOptions Filter() const;
+  bool StopsOnlyForWatch(const Call& call, const CallRow* row) const;
   bool SeesAll() const;
 
   NodeState& node_;

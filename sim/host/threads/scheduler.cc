@@ -64,6 +64,7 @@
 #include "sim/host/pauses/pause_watch.h"
 #include "sim/host/pauses/runner_start.h"
 #include "sim/host/threads/call_dispatcher.h"
+#include "sim/host/threads/code_watch.h"
 #include "sim/host/threads/computation.h"
 #include "sim/host/threads/step_limits.h"
 #include "sim/host/threads/stop_waiter.h"
@@ -428,6 +429,7 @@ void Runner::OnSignal(Thread& thread, int signal) {
   RepeatInterruptedCall(thread);
   KeepInterruptedCode(thread);
   if (StopForJobControl(node_, thread, signal)) return;
+  RecordIfCrash(node_, thread, signal);
   const bool leaves = thread.process->code_changes_unseen || thread.process->shares_memory;
   if (leaves && IsFatal(thread, signal)) PrepareEnd(node_, *thread.process);
   node_.calls.Add(uint64_t{thread.ordinal} << 16 | 0xff00u | static_cast<uint64_t>(signal));

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
 #include "sim/host/clock/virtual_clock.h"
+#include "sim/host/tracee/code_event.h"
 #include "sim/host/tracee/machine_properties.h"
 #include "sim/host/tracee/pause_points.h"
 #include "sim/host/tracee/relocation.h"
@@ -97,6 +99,8 @@ struct HostConfig {
   LineListener at_line;                              // optional
   std::vector<LinePrint> prints;
   PrintListener printed;
+  std::shared_ptr<std::vector<CodeEvent>> code_events;  // gets each crash; optional
+  std::optional<int64_t> watches_code_from;             // ns; from then on it gets all kinds of events
   ThreadDriver* driver = nullptr;             // borrowed; optional
   bool has_native_cpu = false;                // programs see this machine's CPU model
   Relocation relocation;

@@ -289,6 +289,7 @@ class ReportedFindings {
 };
 
 class CallTrace;
+class CodeWatch;
 class Disk;
 class DrawnMachine;
 class FutexWait;
@@ -412,6 +413,7 @@ struct NodeStreams {
 struct NodeReports {
   std::shared_ptr<CallTrace> trace;  // where its calls are reported; nullptr: nowhere
   std::shared_ptr<PauseWatch> watch; // where its pauses are reported; nullptr: nowhere
+  std::shared_ptr<CodeWatch> code;   // nullptr: only its crashes are recorded
   std::shared_ptr<LineStops> lines;  // nullptr: the run has neither pauses nor line coverage
   std::shared_ptr<RunnerStart> runner;  // nullptr: the run has no pauses
   std::shared_ptr<DrawnMachine> machine;  // nullptr: the plain machine

@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 
@@ -60,6 +61,18 @@ std::string_view ErrorLineOf(std::string_view log) {
   });
   const bool has_trace = is_go || IsRuntimeRemark(lines.back()) || std::any_of(lines.rbegin(), error, IsStackFrame);
   return error != lines.rend() && has_trace ? ToStd(absl::StripAsciiWhitespace(*error)) : LastLineOf(log);
+}
+
+std::string AroundError(std::string_view log, size_t count) {
+  std::vector<absl::string_view> lines = absl::StrSplit(ToAbsl(log), '\n');
+  if (lines.size() <= count) return std::string(log);
+  std::string_view error = FailedAssertionOf(log);
+  if (error.empty()) error = ErrorLineOf(log);
+  const auto before = error.empty() ? 0 : static_cast<size_t>(std::count(log.data(), error.data(), '\n'));
+  const size_t first = std::min(before - std::min<size_t>(before, 1), lines.size() - count);
+  if (first > 0) lines[first] = "...";
+  if (first + count < lines.size()) lines[first + count - 1] = "...";
+  return absl::StrJoin(lines.data() + first, lines.data() + first + count, "\n");
 }
 
 bool EndsWithDefect(std::string_view log) {

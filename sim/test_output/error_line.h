@@ -1,6 +1,7 @@
 // The line of a program's log that says why it ended. Pure, any thread.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 namespace gyre {
@@ -16,6 +17,10 @@ std::string_view ErrorLineOf(std::string_view log);
 // location that mentions an assertion or follows such a line. Returns "" if there is none, or if the log ends with a
 // stack trace that ErrorLineOf knows.
 std::string_view FailedAssertionOf(std::string_view log);
+
+// At most `count` lines of the log: its failed assertion or its error line, with the stack trace before or after that.
+// The line "..." replaces each omitted end. REQUIRES: count >= 3.
+std::string AroundError(std::string_view log, size_t count);
 
 // Whether the error line is a failed assertion, or a runtime's equivalent of a segmentation fault.
 bool EndsWithDefect(std::string_view log);

@@ -40,9 +40,10 @@ class Evidence(StackTestCase):
         self.assertLess(len(report["events"]), 20)
         self.assertIn("store", report["moments"][0]["text"])
 
-        printed = self.sh("gyre bisect --json")
-        self.assertRegex(printed, r"\n2 runs")
+        printed = self.sh("gyre bisect --json --time-budget 600")
         result = json.loads(printed.splitlines()[-1])
+        self.assertIn("kill", result["window"])
+        self.assertEqual(result["label"], "")
         self.assertEqual([(fault["text"], fault["without"]) for fault in result["faults"]], [("kill: store", "passes")])
         self.assertEqual(self.report()["cause"]["faults"], result["faults"])
         self.assertFalse(os.path.exists(self.path(f"{result['passing_run']}/requests.jsonl")))

@@ -180,7 +180,7 @@ TEST_CASE("a test command is run by its container, and not by the client that wa
   const Story story = TellAnomaly(anomalies[0], "", evidence);
   CHECK(story.headline.text == Golden("@tests-parallel-ended-status"));
   CHECK(story.printed == "1\nlost:a");
-  CHECK(ToMarkdown(story, evidence, "store/latest") == GoldenExcerpt("@tests-parallel-lost-workload"));
+  CHECK(ToMarkdown(story, evidence, {"store/latest"}) == GoldenExcerpt("@tests-parallel-lost-workload"));
 }
 
 TEST_CASE("an anomaly that an earlier gyre stored with fewer facts is told with its text as it stands") {

@@ -6,9 +6,11 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
+#include "tools/cli/report_runs.h"
 #include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
 #include "tools/explain/describe.h"
@@ -63,7 +65,10 @@ class BisectRun {
     if (uses_snapshots_) trials.ShareStarts(recorded->record.result);
     Bisector bisector(config, &trials, LocateFailure);
     const char* sought = "the cause";
-    trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", trials.runs(), " runs")); };
+    trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", Counted(trials.runs(), "run"))); };
+    bisector.after_faults = [&](const Change* needed) {
+      PrintExperiments(bisector, config, needed, *recorded, &trials);
+    };
     const absl::Status status =
         bisector.FindCause(same_rules ? &recorded->record.result : nullptr, SweptBeside(recorded->store));
     progress_.Clear();
@@ -73,8 +78,7 @@ class BisectRun {
       return ExitStatus::kNotReproduced;
     }
     if (!status.ok()) return Refuse(status);
-    console_.Print(Concat(bisector.failure().failure.anomaly, ": ", bisector.headline(), "\n\n"));
-    console_.Print(NeededFaultsInWords(bisector.cause()));
+    if (bisector.cause().is_elsewhere) console_.Print(Concat("In a shorter run: ", bisector.headline(), "\n\n"));
     is_decided_by_fault_ = bisector.cause().flip.has_value() && !bisector.cause().blame.has_value();
     if (!is_decided_by_fault_) PrintCause(bisector.cause());
     sought = "a decision that makes the run pass";
@@ -97,7 +101,7 @@ class BisectRun {
       uses_snapshots_ = false;
       return RunAll();
     }
-    console_.Print(absl::StrFormat("\n%d runs, %.1f s\n", trials.runs(),
+    console_.Print(absl::StrFormat("\n%s, %.1f s\n", Counted(trials.runs(), "run"),
                                    std::chrono::duration<double>(Trials::Clock::now() - start).count()));
     PrintJson(bisector.cause());
     return Interrupted() ? ExitStatus::kInterrupted : Worst(*end, StatusOf(trials.failure()));
@@ -113,11 +117,33 @@ class BisectRun {
     return ExitStatus::kValid;
   }
 
+  // These experiments work for any program, so their results come before the search for a pattern.
+  void PrintExperiments(const Bisector& bisector, const RunConfig& config, const Change* needed,
+                        const Recorded& recorded, Trials* trials) {
+    progress_.Clear();
+    console_.Print(Concat(bisector.failure().failure.anomaly, ": ", bisector.headline(), "\n\n"));
+    console_.Print(NeededFaultsInWords(bisector.cause()));
+    std::fflush(console_.out);
+    if (needed == nullptr) return;
+    const std::string directory = recorded.record.result.digest == bisector.digest() ? recorded.store : "";
+    const absl::StatusOr<std::optional<FailureWindow>> window =
+        ExamineFault({config, *needed, FailureGate::Of(bisector.failure()).AtAnyTime(), directory},
+                     line_.options.place.store, trials);
+    progress_.Clear();
+    if (!window.ok()) return console_.Complain(window.status());
+    if (!window->has_value()) return;
+    window_ = InWords(**window);
+    console_.PrintLines(Concat(
+        Painted(Paint::kStrong, Hanging("Window: ", window_.AsString(), console_.columns), console_.colour), "\n\n"));
+    std::fflush(console_.out);
+  }
+
   void PrintJson(const Cause& cause) const {
     if (!line_.options.json) return;
     Json json = CauseReportToJson(cause);
     const bool has_decision = cause.flip.has_value() && !cause.blame.has_value();
     json.Set("decision", has_decision ? Json(InWords(cause.flip->decision).what) : Json());
+    json.Set("window", window_);
     json.Set("failing_run", failing_run_);
     json.Set("passing_run", passing_run_);
     console_.PrintLines(Concat(json.Dump(), "\n"));
@@ -229,6 +255,7 @@ class BisectRun {
   StatusLine progress_{console_};
   bool is_decided_by_fault_ = false;
   bool uses_snapshots_ = !line_.options.snapshots.is_off;
+  Json window_;       // a sentence, or null
   Json failing_run_;  // paths, or null
   Json passing_run_;
 };
@@ -243,7 +270,8 @@ const Subcommand<BisectOptions> kBisectCommand(
      .words = "[DIR|FILE]",
      .summary = "Find out why a run failed",
      .about = "Reruns the stored run DIR (default: store/latest) or the seed file FILE without each of its faults, and "
-              "reports which ones the failure needs. For containers and test commands, that may end the search. "
+              "reports which ones the failure needs. It moves the last needed fault, to find the two events between "
+              "which that fault must come. For servers on sockets, that may end the search. "
               "Otherwise it looks for the root "
               "cause, and shows that the run passes without it. If there is no clear root cause, it reports when the "
               "failure became inevitable, and looks for one change, such as a shorter delay, that makes the run pass. "

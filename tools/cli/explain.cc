@@ -3,12 +3,14 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
 #include "tools/explain/story/markdown.h"
 #include "tools/explain/story/report_json.h"
 #include "tools/explain/story/story_json.h"
 #include "tools/explain/told_run.h"
+#include "tools/search/changes.h"
 #include "tools/store/store.h"
 #include "tools/web/report.h"
 
@@ -20,6 +22,7 @@ struct ExplainOptions {
                                           .takes = "N",
                                           .help = "Explain the Nth failure of the run",
                                           .min = 1});
+  bool full = Option(&full, false, {.name = "full", .help = "Print all events, and whole requests and responses"});
   std::string html = Option(&html, "", {.name = "html",
                                         .takes = "FILE",
                                         .help = "Write a self-contained web page to FILE"});
@@ -47,6 +50,22 @@ bool ExplainWithoutLogs(const std::string& directory, const ExplainOptions& opti
   return !options.json && options.html.empty();
 }
 
+ReportRequest RequestFor(const ToldRun& told, const ExplainOptions& options, const std::string& directory) {
+  using Length = ReportRequest::Length;
+  const auto has_cause = [](const Story& story) { return story.cause.has_value(); };
+  ReportRequest request = {.directory = directory,
+                           .length = options.full                    ? Length::kFull
+                                     : IsReduced(told.record.config) ? Length::kOneScreen
+                                                                     : Length::kNormal,
+                           .suggests_bisect = std::ranges::none_of(told.stories, has_cause) &&
+                                              told.record.result.valid == Validity::kInvalid};
+  for (size_t i = 0; i < told.stories.size(); ++i) {
+    if (i + 1 == options.failure) continue;
+    request.others += Concat("- `--failure ", i + 1, "`: ", EscapeForMarkdown(told.stories[i].headline.text), "\n");
+  }
+  return request;
+}
+
 ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
   if (line.options.json && !line.options.html.empty()) {
     return Refuse(absl::InvalidArgumentError("Give --html or --json, not both."), console);
@@ -66,8 +85,7 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
     return ExitStatus::kValid;
   }
   if (line.options.failure > stories.size()) {
-    return Refuse(absl::InvalidArgumentError(Concat("--failure: this run has ", stories.size(),
-                                                    stories.size() == 1 ? " failure" : " failures")),
+    return Refuse(absl::InvalidArgumentError(Concat("--failure: this run has ", Counted(stories.size(), "failure"))),
                   console);
   }
   if (!line.options.html.empty()) {
@@ -76,18 +94,8 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
     const absl::Status written = WriteFileAtomically(line.options.html, ReportPage(page));
     return written.ok() ? ExitStatus::kValid : Refuse(written, console);
   }
-  console.Print(ToMarkdown(stories[line.options.failure - 1], *(*told)->evidence, directory));
-  const auto has_cause = [](const Story& story) { return story.cause.has_value(); };
-  if (std::none_of(stories.begin(), stories.end(), has_cause) && (*told)->record.result.valid == Validity::kInvalid) {
-    console.Print(Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", RunWord(directory), "\n"));
-  }
-  if (stories.size() > 1) {
-    console.Print(Concat("\n## Other failures of this run\n\n"));
-    for (size_t i = 0; i < stories.size(); ++i) {
-      if (i + 1 == line.options.failure) continue;
-      console.Print(Concat("- `--failure ", i + 1, "`: ", EscapeForMarkdown(stories[i].headline.text), "\n"));
-    }
-  }
+  console.Print(
+      ToMarkdown(stories[line.options.failure - 1], *(*told)->evidence, RequestFor(**told, line.options, directory)));
   return ExitStatus::kValid;
 }
 
@@ -97,7 +105,8 @@ const Subcommand<ExplainOptions> kExplain(
      .summary = "Explain what went wrong in a stored run",
      .about = "Explains how the run in DIR (default: store/latest) failed. The report has a one-sentence summary, the "
               "key events, and the operations, messages, requests, faults and log lines that involve the failure's "
-              "values. The output is Markdown that you can attach to a bug report. With --html, it is the page "
+              "values. For a shrunk run, it has at most 50 lines. The output is Markdown that you can attach to a bug "
+              "report. With --html, it is the page "
               "that `gyre serve` shows.",
      .example = "gyre explain > report.md",
      .takes_run = true,

@@ -13,6 +13,7 @@
 #include "tools/cli/command.h"
 #include "tools/cli/needed_inputs.h"
 #include "tools/cli/stored_run.h"
+#include "tools/explain/story/experiments.h"
 #include "tools/pack/open_pack.h"
 #include "tools/pack/overlay.h"
 #include "tools/pack/pack_writer.h"
@@ -23,6 +24,7 @@
 #include "tools/search/cause/cause.h"
 #include "tools/store/recorded.h"
 #include "tools/store/store.h"
+#include "tools/trace/stacks_file.h"
 
 namespace gyre {
 namespace {
@@ -163,8 +165,8 @@ class Packer {
       if (name.ends_with(".log") && ReadFile(Concat(stored_run, "/", name)).value_or("") != parts_.run[name])
         has_same_logs = false;
     }
-    // These are the results of `gyre bisect`, which may quote the logs of the recorded run.
-    for (const char* name : {kCauseFile, kPausesFile}) {
+    // These are the results of searches, which may quote the logs of the recorded run.
+    for (const char* name : {kCauseFile, kExperimentsFile, kPausesFile, kStacksFile}) {
       if (!has_same_logs || !Exists(Concat(stored_run, "/", name))) continue;
       if (absl::Status status = AddRunFile(stored_run, name, &found->run.masker); !status.ok()) return status;
     }
@@ -252,10 +254,9 @@ class Packer {
     const auto all = std::ranges::count_if(
         parts_.files, [](const auto& file) { return file.second.content == PackedFile::Content::kShareable; });
     std::error_code ignored;
-    console_.Print(absl::StrFormat("Packed %s: %.1f MB, with %d system files and %d %s.\n", EscapeForTerminal(path),
+    console_.Print(absl::StrFormat("Packed %s: %.1f MB, with %d system files and %s.\n", EscapeForTerminal(path),
                                    static_cast<double>(std::filesystem::file_size(path, ignored)) / 1e6,
-                                   all - std::ssize(own), parts_.images.size(),
-                                   parts_.images.size() == 1 ? "image" : "images"));
+                                   all - std::ssize(own), Counted(parts_.images.size(), "image")));
     console_.Print(Concat("Its replay has the digest ", record_.result.digest,
                           is_other_run_     ? ": with the blanks, it is another run with the same failure"
                           : has_same_calls_ ? ""

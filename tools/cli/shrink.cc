@@ -5,9 +5,11 @@
 #include "sim/base/concat.h"
 #include "tools/base/decimal.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
+#include "tools/cli/report_runs.h"
 #include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
 #include "tools/explain/describe.h"
@@ -108,7 +110,8 @@ class ShrinkRun {
     };
     trials.progress = [&] {
       const RunSize& size = shrinker.size();
-      progress_.ShowOrLog(size.nodes > 0 ? Concat(ToString(size), "; ", trials.runs(), " runs") : "Repeating the run");
+      progress_.ShowOrLog(size.nodes > 0 ? Concat(ToString(size), "; ", Counted(trials.runs(), "run"))
+                                         : "Repeating the run");
     };
     console_.Print(Concat("Shrinking ", ShellWord(line_.positional[0]), "\n"));
     std::fflush(console_.out);
@@ -128,8 +131,8 @@ class ShrinkRun {
       console_.Print(Interrupted() ? "Interrupted: this is the best so far.\n"
                                    : "The time budget ran out: this is the best so far.\n");
     }
-    console_.Print(absl::StrFormat("%s\nshrunk from %s, in %d runs, %.1f s\n", ToString(shrinker.size()),
-                                   ToString(shrinker.original_size()), trials.runs(), seconds));
+    console_.Print(absl::StrFormat("%s\nshrunk from %s, in %s, %.1f s\n", ToString(shrinker.size()),
+                                   ToString(shrinker.original_size()), Counted(trials.runs(), "run"), seconds));
     const std::optional<ExitStatus> end = Store(shrinker, trials, recorded->store);
     if (end.has_value()) return Worst(*end, StatusOf(trials.failure()));
     console_.Print(kSnapshotDiffers);
@@ -198,6 +201,11 @@ class ShrinkRun {
     if (shrinker.has_minimal_faults) {
       const absl::Status marked = WriteFileAtomically(Concat(entry->path(), "/", kShrunkFile), "");
       if (!marked.ok()) return Refuse(marked);
+    }
+    // With so little time, the user wants a quick answer.
+    if (line_.options.search.time_budget >= Seconds(1)) {
+      const absl::Status added = AddReportRuns(shrinker, entry->path(), line_.options.place.store);
+      if (!added.ok()) console_.Complain(added);
     }
     const absl::StatusOr<std::string> path = entry->Commit(config.seed);
     if (!path.ok()) return Refuse(path.status());

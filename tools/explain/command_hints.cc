@@ -18,6 +18,7 @@
 #include "sim/host/host.h"
 #include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
+#include "tools/explain/story/stack_words.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/user_command.h"
@@ -103,7 +104,12 @@ std::string EndOfCommand(const RunConfig& config, const RunResult& result) {
   const int signal = static_cast<int>(run->status) - kStatusOfSignals;
   const char* name = signal > 0 ? sigabbrev_np(signal) : nullptr;
   const std::string headline = result.anomalies.empty() ? "" : FailureField(result.anomalies[0].witness, "headline");
-  return Concat(headline.empty() ? "" : Concat("Failed: ", headline, "\n"), "The command exited with status ",
+  // A test runner that names a failed test has survived any crash, which may well be intended.
+  const bool has_crashed =
+      !result.code_events.empty() && run->status != 0 &&
+      (name != nullptr || result.anomalies.empty() || FailureField(result.anomalies[0].witness, "test").empty());
+  return Concat(has_crashed ? CrashText(result.code_events.back()) + "\n" : "",
+                headline.empty() ? "" : Concat("Failed: ", headline, "\n"), "The command exited with status ",
                 run->status, name == nullptr ? "" : Concat(" (SIG", name, ")"), ".");
 }
 

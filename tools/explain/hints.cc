@@ -11,9 +11,11 @@
 #include "tools/base/program_name.h"
 #include "tools/base/time_words.h"
 #include "tools/explain/command_hints.h"
+#include "tools/explain/story/stack_words.h"
 #include "tools/explain/sweep_exercise.h"
 #include "tools/explain/words/missed.h"
 #include "tools/run/containers.h"
+#include "tools/run/crash.h"
 #include "tools/run/run_coverage.h"
 #include "tools/run/run_files.h"
 #include "tools/run/workload_program.h"
@@ -187,6 +189,7 @@ std::string HintFor(const RunConfig& config, const RunResult& result, const std:
     if (hint.empty() && ServerNames(config.nodes).size() > 1) hint = WhyPeersRefuse(refusal);
     if (!hint.empty()) return Concat("Hint: ", EscapeForTerminal(hint), "\n");
   }
+  if (const CodeEvent* crash = FatalCrashOf(result)) return Concat(CrashText(*crash), "\n\n");
   return LogOfStuckStart(result.simulation, directory) + HintOfTimeouts(config, result);
 }
 

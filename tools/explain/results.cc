@@ -13,6 +13,7 @@
 #include "sim/faults/nemesis.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/base/time_words.h"
 #include "tools/explain/command_hints.h"
@@ -33,8 +34,6 @@ constexpr size_t kFindingsShown = 8;  // groups
 std::string Indented(std::string_view text) {
   return absl::StrReplaceAll(EscapeLines(ToStd(absl::StripTrailingAsciiWhitespace(ToAbsl(text)))), {{"\n", "\n    "}});
 }
-
-std::string Count(size_t number, std::string_view noun) { return Concat(number, " ", noun, number == 1 ? "" : "s"); }
 
 Paint PaintOf(Validity validity) {
   if (validity == Validity::kUnknown) return Paint::kUnknown;
@@ -67,9 +66,8 @@ std::string Anomalies(const RunConfig& config, const RunResult& result, std::str
     others += more;
   }
   if (others == 0) return out;
-  return Concat(out, "  and ", others, counts.size() == 1 ? " more like it in results.json"
- : " more anomalies in results.json: ",
-                counts.size() == 1 ? "" : kinds, "\n");
+  if (counts.size() == 1) return Concat(out, "  and ", others, " more like it in results.json\n");
+  return Concat(out, "  and ", Counted(others, "more anomaly", "more anomalies"), " in results.json: ", kinds, "\n");
 }
 
 // Findings of one kind that say the same, or are of one node.
@@ -156,6 +154,8 @@ std::string WhatNodesDid(const RunConfig& config, const std::vector<FindingGroup
 std::string WhatWentWrong(const RunConfig& config, const RunResult& result, bool colour) {
   constexpr std::string_view kFirst = "Look at this first:";
   const std::vector<FindingGroup> groups = GroupsOf(result);
+  // Clients of overloaded nodes see anomalies that are only delays.
+  if (result.simulation.reason == EndReason::kMessageStorm && groups.empty()) return "";
   if (result.anomalies.empty() || groups.empty() || !IsCause(*groups[0].first)) {
     return Concat(Anomalies(config, result, kFirst, colour), WhatNodesDid(config, groups, "Problems of nodes:"));
   }
@@ -340,10 +340,10 @@ std::string FormatStart(const RunConfig& config) {
   // Saved operations have their own times, so the rate does not apply.
   const std::string load =
       config.script.has_value()
-          ? Count(config.script->main.size(), "saved operation")
+          ? Counted(config.script->main.size(), "saved operation")
           : Concat(FormatDuration(config.time_limit, Seconds(1)), " s at ", FormatDecimal(config.rate), "/s");
   return Concat("Seed ", ToString(SeedOf(config)), ": ", config.workload, ", ",
-                Count(ServerNames(config.nodes).size(), "node"), ", ", Count(config.concurrency, "client"), ", ",
+                Counted(ServerNames(config.nodes).size(), "node"), ", ", Counted(config.concurrency, "client"), ", ",
                 load, "\n",
                 HasShellCommand(config) ? Concat("Run it again: ", ShellCommand(config), "\n") : "");
 }

@@ -12,14 +12,17 @@
 #include "tools/base/console.h"
 #include "tools/explain/story/cause_story.h"
 #include "tools/explain/story/damage.h"
+#include "tools/explain/story/fault_context.h"
 #include "tools/explain/story/fault_moments.h"
 #include "tools/explain/story/request_story.h"
+#include "tools/explain/story/stack_story.h"
 #include "tools/explain/story/story_json.h"
 #include "tools/explain/story/tellers.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/user_command.h"
 #include "tools/run/run_files.h"
 #include "tools/search/changes.h"
+#include "tools/trace/stacks_file.h"
 
 namespace gyre {
 namespace {
@@ -136,6 +139,61 @@ void AddLostWrites(const std::vector<RunFinding>& findings, Story* story) {
   }
 }
 
+// When the server sent its last data for the operation. Without an answer from a server, `otherwise`.
+Instant ServerTimeOf(const Operation& operation, Instant otherwise, const Evidence& evidence) {
+  const Trace& trace = *evidence.trace();
+  for (const uint32_t number : evidence.MessagesOf(operation)) {
+    const TraceMessage& m = trace.messages[number];
+    const bool has_data = !m.is_packet || m.size > 0;
+    if (has_data && trace.IsServer(m.from) && trace.IsClient(m.to) && m.ended <= operation.to.ns())
+      otherwise = Instant(m.sent);
+  }
+  return otherwise;
+}
+
+// A slow response can reach its client after a later operation or fault. If that happened, operations get the times at
+// which the server responded. The failure stays last.
+void OrderAsAtServer(const Evidence& evidence, Story* story) {
+  if (evidence.trace() == nullptr || story->moments.size() < 3) return;
+  std::vector<Moment> moments(story->moments.begin(), story->moments.end() - 1);
+  for (Moment& moment : moments) {
+    const std::vector<Op>& ops = evidence.history().ops();
+    for (auto op = std::ranges::lower_bound(ops, moment.time, {}, &Op::time);
+         op != ops.end() && op->time == moment.time; ++op) {
+      if (op->process == kNemesis || op->type != OpType::kOk) continue;
+      const Operation operation = evidence.OperationAt(static_cast<size_t>(op - ops.begin()));
+      if (operation.command.empty() && evidence.Tell(operation) == moment.text)
+        moment.time = ServerTimeOf(operation, moment.time, evidence);
+    }
+  }
+  if (std::ranges::is_sorted(moments, {}, &Moment::time)) return;
+  std::ranges::stable_sort(moments, {}, &Moment::time);
+  std::ranges::move(moments, story->moments.begin());
+}
+
+absl::Status AddEvidence(const std::string& directory, const std::vector<RunFinding>& findings, ToldRun* told) {
+  const absl::StatusOr<Experiments> experiments = ReadExperiments(directory);
+  if (!experiments.ok()) return experiments.status();
+  const bool is_shrunk = Exists(Concat(directory, "/", kShrunkFile));
+  const Evidence& evidence = *told->evidence;
+  for (Story& story : told->stories) {
+    const bool is_first = &story == told->stories.data();
+    if (is_first) story.experiments = *experiments;
+    // The rarest log line is only a guess at what the comparison knows.
+    if (!story.experiments.without.empty() && std::ranges::none_of(evidence.log(), &LogLine::is_known)) {
+      std::erase_if(story.moments, [](const Moment& moment) { return moment.kind == Moment::Kind::kLog; });
+    }
+    AddRequests(evidence, &story);
+    if (IsReduced(told->record.config) && is_first) AddRemainingOperations(evidence, &story);
+    AddFaultMoments(evidence, is_shrunk && story.kind == told->record.result.failure.anomaly, &story);
+    AddLostWrites(findings, &story);
+    AddFaultContext(evidence, &story);
+    AddStacks(evidence, &story);
+    OrderAsAtServer(evidence, &story);
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, const Trace* trace,
@@ -164,7 +222,10 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   }
   absl::StatusOr<CallGraph> calls = ReadCallGraph(directory, trace);
   if (!calls.ok()) return calls.status();
-  told->evidence = std::make_unique<Evidence>(told->record.config, *history, trace, directory, *std::move(calls));
+  absl::StatusOr<std::vector<CodeEvent>> code = ReadStacks(directory);
+  if (!code.ok()) return code.status();
+  told->evidence =
+      std::make_unique<Evidence>(told->record.config, *history, trace, directory, *std::move(calls), *std::move(code));
   std::vector<Story>& stories = told->stories;
   std::vector<RunFinding> findings;
   for (const Json& json : ListIn(*results, "findings")) findings.push_back(FindingIn(json));
@@ -194,13 +255,7 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   if (cause.ok() && cause->pauses.has_value()) cause->pauses->native_command = NativeCommand(told->record.config);
   if (cause.ok()) PutCauseFirst(*cause, told.get());
   std::stable_partition(stories.begin(), stories.end(), IsUsersOwn);
-  const bool is_shrunk = Exists(Concat(directory, "/", kShrunkFile));
-  for (Story& story : stories) {
-    AddRequests(*told->evidence, &story);
-    if (IsReduced(told->record.config) && &story == stories.data()) AddRemainingOperations(*told->evidence, &story);
-    AddFaultMoments(*told->evidence, is_shrunk && story.kind == summary.failure.anomaly, &story);
-    AddLostWrites(findings, &story);
-  }
+  if (absl::Status status = AddEvidence(directory, findings, told.get()); !status.ok()) return status;
   return told;
 }
 
@@ -226,6 +281,10 @@ absl::Status WriteStories(const std::string& directory) {
   return stories.ok() ? WriteFileAtomically(Concat(directory, kStoryFile), *stories) : stories.status();
 }
 
+absl::Status UpdateStories(const std::string& directory) {
+  return unlink(Concat(directory, kStoryFile).c_str()) == 0 ? WriteStories(directory) : absl::OkStatus();
+}
+
 absl::Status WriteCause(const std::string& directory, Cause cause) {
   const absl::StatusOr<Cause> known = ReadCause(directory);
   if (known.ok() && known->blame.has_value() && !cause.blame.has_value()) return absl::OkStatus();
@@ -241,8 +300,7 @@ absl::Status WriteCause(const std::string& directory, Cause cause) {
       written = write();
     }
   }
-  if (written.ok() && unlink(Concat(directory, kStoryFile).c_str()) == 0) return WriteStories(directory);
-  return written;
+  return written.ok() ? UpdateStories(directory) : written;
 }
 
 }  // namespace gyre

@@ -37,6 +37,8 @@ absl::StatusOr<std::string> StoriesOf(const std::string& directory, const Trace*
 absl::StatusOr<std::string> StoredStoriesOf(const std::string& directory);
 // Writes that file: for runs whose stories take so long that a page should not wait for them.
 absl::Status WriteStories(const std::string& directory);
+// Writes it again, if the run has one.
+absl::Status UpdateStories(const std::string& directory);
 
 // Writes the cause.json of the run in `directory`, with a picture of the run that passes. A cause that was named before
 // is not replaced by a mere moment, as a search that was cut short finds one.

@@ -1,6 +1,6 @@
 // How the decision is found. Keys do not count anything, so any set of decisions of one run can be forced upon another.
 //
-// 0. Each fault is left out in turn. For containers and test commands, a fault that is needed ends the search: their
+// 0. Each fault is left out in turn. For servers on sockets and test commands, a needed fault ends the search: their
 //    runs are expensive, and the inquiry's patterns know nothing about their traffic.
 // 1. The inquiry (inquiry.h) looks for a cause that can be named. Its remedy is the decision. The rest is for failures
 //    that have none.
@@ -113,7 +113,8 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
   history_ = trial_.history;
   location_ = trial_.first;
   headline_ = trial_.first.headline;
-  const bool is_stack = HasContainers(config_.nodes) || trial_.summary.failure.anomaly == "command-failed";
+  const bool is_stack =
+      trial_.summary.packets > 0 || HasContainers(config_.nodes) || trial_.summary.failure.anomaly == "command-failed";
   trials_->BeginPhase(is_stack ? 1 : 0.2);
   FindNeededFaults(is_stack);
   if (cause_.flip.has_value()) return absl::OkStatus();
@@ -167,15 +168,19 @@ void Bisector::FindNeededFaults(bool is_enough) {
     cause_.faults.push_back({change.at, Concat(NemesisOf(act).name, targets.empty() ? "" : ": ", targets)});
   }
   const auto without = [&](size_t i) { return With(config_, changes, {i}); };
+  const Change* needed = nullptr;
   for (const Trials::Numbered& run : trials_->All(changes.size(), without)) {
     const RunSummary& summary = run.trial.summary;
     const bool passes = Reaches(Bar::kPasses, summary);
     cause_.faults[run.number].without = passes                               ? FaultNeed::kPasses
                                         : Sought().AtAnyTime().IsIn(summary) ? FaultNeed::kFails
                                                                              : FaultNeed::kDiffers;
+    if (passes && (needed == nullptr || needed->at < changes[run.number].at)) needed = &changes[run.number];
     if (passes && is_enough) Keep({changes[run.number]}, {config_, without(run.number)});
   }
   std::reverse(cause_.faults.begin(), cause_.faults.end());
+  trials_->BeginPhase(is_enough ? 1 : 0.5);
+  after_faults(needed);
 }
 
 void Bisector::FindDecision() {

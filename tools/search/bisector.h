@@ -33,6 +33,9 @@ class Bisector {
   // Searches for a flip, unless the cause has brought one. REQUIRES: FindCause has succeeded.
   void FindDecision();
 
+  // Called during FindCause, with the last fault without which the run passes, or with nullptr.
+  std::function<void(const Change* needed)> after_faults = [](const Change*) {};
+
   const Cause& cause() const { return cause_; }
   // REQUIRES: the cause has a flip.
   const RunPair& runs() const { return runs_; }

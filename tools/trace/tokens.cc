@@ -1,5 +1,7 @@
 #include "tools/trace/tokens.h"
 
+#include <algorithm>
+
 #include "absl/strings/ascii.h"
 
 namespace gyre {
@@ -19,6 +21,31 @@ std::vector<std::string_view> TokensOf(std::string_view text) {
     tokens.push_back(text.substr(begin, i - begin));
   }
   return tokens;
+}
+
+std::string ShapeOfText(std::string_view text, size_t words) {
+  std::string shape;
+  for (const std::string_view token : TokensOf(text)) {
+    if (HasDigit(token)) continue;
+    if (words-- == 0) break;
+    shape.append(token).push_back(' ');
+  }
+  return shape;
+}
+
+std::string WithShortIds(std::string_view text) {
+  constexpr size_t kLongId = 28;
+  constexpr size_t kKeptAtStart = 6;
+  constexpr size_t kKeptAtEnd = 10;
+  std::string result;
+  const char* copied = text.data();
+  for (const std::string_view token : TokensOf(text)) {
+    const auto digits = std::ranges::count_if(token, [](char c) { return c >= '0' && c <= '9'; });
+    if (token.size() < kLongId || 3 * digits < std::ssize(token)) continue;
+    result.append(copied, token.data() + kKeptAtStart).append("..");
+    copied = token.data() + token.size() - kKeptAtEnd;
+  }
+  return result.append(copied, text.data() + text.size());
 }
 
 }  // namespace gyre

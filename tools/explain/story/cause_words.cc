@@ -303,11 +303,21 @@ std::string EvidenceOf(const Cause& cause, const std::string& remedy) {
 }
 
 std::string GapInWords(const DeliveryGap& gap) {
+  const auto brief = [](const std::string& text) { return Shortened(EscapeForTerminal(text), kQuotedLine); };
   switch (gap.kind) {
     case DeliveryGap::Kind::kLost:
       return Concat("A message with it from ", gap.from, " to ", gap.to, " was dropped at ", TimeInWords(gap.time),
                     " (cause: ", gap.reason == "loss" ? "random loss" : gap.reason, "). Does ", gap.from,
                     " retry until ", gap.to, " acknowledges it?");
+    case DeliveryGap::Kind::kStaleRead:
+      return Concat("During the read, ", gap.from, " gave ", gap.to, " a stale value for key ", brief(gap.request),
+                    ": ", brief(gap.reason), " instead of ", brief(gap.latest), ". ", gap.from,
+                    " is allowed to do that. For the latest value, ",
+                    gap.from == "seq-kv" ? "first write a new value to any key, or " : "", "use lin-kv.");
+    case DeliveryGap::Kind::kSameError:
+      return Concat(gap.to, " got the same error ", gap.count, " times: ", brief(gap.reason),
+                    ". Its last such request went to ", gap.from, ": ", brief(gap.request),
+                    ". Does it retry a request that cannot succeed?");
     case DeliveryGap::Kind::kNeverSent:
       return "No node ever sent it to another node.";
     case DeliveryGap::Kind::kNoGossip:

@@ -56,9 +56,14 @@ bool OnlyRepeats(std::string_view line, std::string_view body) {
 
 }  // namespace
 
-Evidence::Evidence(const RunConfig& config, const History& history, const Trace* trace,
-                   const std::string& directory, CallGraph calls)
-    : config_(config), history_(history), trace_(trace), options_(CheckOptionsOf(config)), calls_(std::move(calls)) {
+Evidence::Evidence(const RunConfig& config, const History& history, const Trace* trace, const std::string& directory,
+                   CallGraph calls, std::vector<CodeEvent> code)
+    : config_(config),
+      history_(history),
+      trace_(trace),
+      options_(CheckOptionsOf(config)),
+      calls_(std::move(calls)),
+      code_(std::move(code)) {
   if (!directory.empty()) log_ = ReadNodeLogs(Concat(directory, "/", kNodeLogs), ServerNames(config.nodes));
   faults_ = FaultSpansOf(config.faults, history, trace);
   // An access log has the credentials of a URL too.

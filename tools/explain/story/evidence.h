@@ -10,6 +10,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/history/op.h"
+#include "sim/host/tracee/code_event.h"
 #include "tools/run/config.h"
 #include "tools/trace/call_graph.h"
 #include "tools/trace/command_requests.h"
@@ -24,7 +25,7 @@ class Evidence {
  public:
   // All but the directory is borrowed. Without an trace or a directory, what the journal and the logs tell is left out.
   Evidence(const RunConfig& config, const History& history, const Trace* trace, const std::string& directory,
-           CallGraph calls = {});
+           CallGraph calls = {}, std::vector<CodeEvent> code = {});
 
   const RunConfig& config() const { return config_; }
   const History& history() const { return history_; }
@@ -33,6 +34,7 @@ class Evidence {
   const std::vector<LogLine>& log() const { return log_; }
   const std::vector<FaultSpan>& faults() const { return faults_; }
   const CallGraph& calls() const { return calls_; }
+  const std::vector<CodeEvent>& code() const { return code_; }
 
   // As Trace::Body, but a packet with credentials has no bytes. REQUIRES: there is a trace.
   std::string BodyOf(uint32_t message) const;
@@ -67,6 +69,7 @@ class Evidence {
   const Trace* trace_;
   const CheckOptions options_;
   const CallGraph calls_;
+  const std::vector<CodeEvent> code_;
   std::vector<LogLine> log_;
   std::vector<FaultSpan> faults_;
 };

@@ -11,6 +11,7 @@
 #include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/explain/story/tellers.h"
 #include "tools/explain/words/template.h"
@@ -62,7 +63,7 @@ void CrossTotalOutages(const Evidence& evidence, Story* story) {
 }
 
 std::string NoteOnFaults(size_t count, bool is_crossed, bool is_shrunk, const RunConfig& config) {
-  const std::string began = Concat(count == 1 ? "1 fault" : Concat(count, " faults"), " began before the failure");
+  const std::string began = Concat(Counted(count, "fault"), " began before the failure");
   const std::string shrink = Concat("`", ProgramName(), " shrink`");
   if (is_shrunk) return Concat(shrink, " could not remove ", count == 1 ? "the fault." : Concat(count, " faults."));
   const std::string note = Concat(began, is_crossed ? ", and this one crossed its path." : ".");
@@ -92,8 +93,7 @@ std::string_view ResultWithout(const FaultSpan& fault, const Story& story) {
 }
 
 void AddFaultMoments(const Evidence& evidence, bool is_shrunk, Story* story) {
-  // A cause has its own moments.
-  if (story->moments.empty() || (story->cause.has_value() && story->cause->blame.has_value())) return;
+  if (story->moments.empty()) return;
   CrossTotalOutages(evidence, story);
   std::vector<const FaultSpan*> needed;
   std::vector<const FaultSpan*> crossed;
@@ -105,9 +105,13 @@ void AddFaultMoments(const Evidence& evidence, bool is_shrunk, Story* story) {
     ++count;
     const std::string_view without = ResultWithout(fault, *story);
     is_tested |= without != FaultNeed::kUntested;
-    if (is_shrunk || without == FaultNeed::kPasses) needed.push_back(&fault);
+    const bool was_removed = !story->experiments.without.empty() && story->experiments.from == fault.from;
+    if (is_shrunk || was_removed || without == FaultNeed::kPasses) story->needed_faults.push_back(i);
     if (story->crossed.contains(i) && without != FaultNeed::kFails) crossed.push_back(&fault);
   }
+  // A cause has its own moments.
+  if (story->cause.has_value() && story->cause->blame.has_value()) return;
+  for (const size_t i : story->needed_faults) needed.push_back(&evidence.faults()[i]);
   if (count > 0 && !is_tested) {
     story->faults_note = NoteOnFaults(count, crossed.size() == 1, is_shrunk, evidence.config());
   }

@@ -9,13 +9,18 @@
 #include "checkers/user_call.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
+#include "sim/test_output/error_line.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
+#include "tools/base/wrap.h"
 #include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/follow_requests.h"
 #include "tools/explain/story/pause_story.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/story/tellers.h"
+#include "tools/explain/story/timeline_rows.h"
 #include "tools/explain/words/layout.h"
 #include "tools/resolve/run_options.h"
 #include "tools/trace/traffic.h"
@@ -24,31 +29,6 @@ namespace gyre {
 namespace {
 
 constexpr size_t kMostTraffic = 20;  // lines
-constexpr uint32_t kMaxCallIndent = 5;
-
-std::string Row(const ReportEvent& event, size_t time_width) {
-  using Kind = ReportEvent::Kind;
-  constexpr size_t kMinIndent = 5;  // stays inside the Markdown code block
-  const bool is_sent = event.kind == Kind::kMessage || event.kind == Kind::kCall;
-  const std::string time = ReportTime(event.time);
-  const std::string prefix = Concat(std::string(4 + time_width - std::min(time_width, time.size()), ' '), time, "  ",
-                                    std::string(size_t{2} * std::min(event.depth, kMaxCallIndent), ' '));
-  const auto below = [&](const std::string& text) {
-    size_t indent = prefix.size() + 4;
-    // Indent less if that keeps the text on one line.
-    if (event.kind != Kind::kCall && WidthOf(text) + kMinIndent <= kTerminalColumns) {
-      indent = std::min(indent, kTerminalColumns - WidthOf(text));
-    }
-    return text.empty() ? "" : Folded(std::string(indent, ' '), text, kTerminalColumns);
-  };
-  const auto after = [](const char* gap, const std::string& text) { return text.empty() ? "" : gap + text; };
-  const char* const mark = event.is_blamed ? "* " : is_sent || event.kind == Kind::kLog ? "  " : "";
-  const std::string head = Concat(prefix, mark, event.text);
-  const std::string fate = after("  ", event.fate);
-  const std::string row = Concat(head, after(is_sent ? "  " : " ", event.body), after("  => ", event.response), fate);
-  if (WidthOf(row) <= kTerminalColumns) return Concat(row, "\n", below(event.note));
-  return Concat(head, fate, "\n", below(event.body), below(after("=> ", event.response)), below(event.note));
-}
 
 bool IsMoment(const Operation& operation, const Story& story, const Evidence& evidence) {
   return std::ranges::count(story.moments, evidence.Tell(operation), &Moment::text) > 0;
@@ -73,21 +53,14 @@ void EraseToldOperations(const Story& story, const Evidence& evidence, std::vect
 bool RepeatsStory(const Story& story, const Evidence& evidence) {
   const std::optional<AnomalyWords> words =
       WordsOf({story.kind, story.witness}, evidence.history(), evidence.options(), OpPositions::kOmitted);
-  if (!words.has_value() || !words->steps.empty() || story.witness.Find("why") != nullptr) return false;
+  if (!words.has_value() || !words->steps.empty()) return false;
+  if (const Json* why = story.witness.Find("why"); why != nullptr && *why != Json(story.why)) return false;
   if (AsSentence(words->what.text) != story.headline.text) return false;
   if (!words->how.empty() && (!ShowsSummary(story) || story.why != SummaryOf(*words))) return false;
   return std::ranges::all_of(OperationsOf(story.witness), [&](const NamedOperation& named) {
     const Json holder = Json::ObjectOf({{"op", named.position}});
     return NamesOperation(evidence, holder, "op") && IsMoment(OperationIn(evidence, holder, "op"), story, evidence);
   });
-}
-
-std::string Timeline(const Story& story, const Evidence& evidence) {
-  std::vector<ReportEvent> events = ReportEventsOf(story, evidence);
-  EraseToldOperations(story, evidence, &events);
-  std::string text;
-  for (const ReportEvent& event : events) text += Row(event, ReportTime(events.back().time).size());
-  return text;
 }
 
 // What else was sent between nodes that have sockets: a line for each direction and port.
@@ -149,6 +122,142 @@ std::string SummaryInMarkdown(std::string_view summary) {
   return Concat(EscapeForMarkdown(summary.substr(0, end)), "\n\n", Indented(summary.substr(end + 2)));
 }
 
+// Limits on the parts above the timeline, in lines or items.
+struct HeadLimits {
+  size_t printed = SIZE_MAX;
+  size_t blocks = SIZE_MAX;
+  size_t block_lines = SIZE_MAX;
+  size_t moments = SIZE_MAX;
+  size_t sentence_columns = SIZE_MAX;
+
+  bool is_short() const { return printed != SIZE_MAX; }
+};
+
+// A short report uses the first of these that leaves enough lines for its timeline.
+constexpr HeadLimits kShortHeads[] = {{24, 3, 10, 16, 600}, {12, 2, 8, 10, 400}, {10, 1, 7, 6, 300},
+                                      {6, 1, 3, 4, 200},    {3, 1, 1, 2, 120}};
+constexpr size_t kScreenLines = 50;
+constexpr size_t kMinTimelineLines = 16;
+
+size_t PrintedLinesOf(const std::string& text) {
+  return static_cast<size_t>(std::ranges::count(WrapProse(text, kTerminalColumns), '\n'));
+}
+
+std::string MomentsInMarkdown(const std::vector<Moment>& moments, const HeadLimits& limits) {
+  if (moments.size() < 2) return "";
+  std::vector<const Moment*> shown;
+  shown.reserve(moments.size());
+  for (const Moment& moment : moments) shown.push_back(&moment);
+  for (const auto kind : {Moment::Kind::kLog, Moment::Kind::kOperation, Moment::Kind::kFault, Moment::Kind::kCause}) {
+    for (size_t i = 0; i + 1 < shown.size() && shown.size() > limits.moments; ++i) {
+      if (shown[i]->kind == kind) shown.erase(shown.begin() + static_cast<std::ptrdiff_t>(i--));
+    }
+  }
+  std::string text;
+  for (const Moment* moment : shown) {
+    text += Concat(moment - moments.data() + 1, ". **", RoundedTime(moment->time.ns()), "**  ",
+                   EscapeForMarkdown(moment->text), "\n");
+  }
+  return text + "\n";
+}
+
+std::string BlocksInMarkdown(const std::vector<EvidenceBlock>& blocks, const HeadLimits& limits) {
+  std::string text;
+  for (size_t i = 0; i < std::min(blocks.size(), limits.blocks); ++i) {
+    text += Concat(EscapeForMarkdown(blocks[i].title), "\n\n");
+    for (size_t k = 0; k < std::min(blocks[i].lines.size(), limits.block_lines); ++k) {
+      text += Concat("    ", Folded("      ", blocks[i].lines[k], kTerminalColumns + 2).substr(6));
+    }
+    if (!blocks[i].lines.empty()) text += "\n";
+  }
+  return text;
+}
+
+// Everything above the timeline. It ends with an empty line.
+std::string HeadOf(const Story& story, const Evidence& evidence, const HeadLimits& limits) {
+  const auto sentence = [&](const std::string& text) {
+    return Concat(EscapeForMarkdown(Shortened(text, limits.sentence_columns)), "\n\n");
+  };
+  std::string text = Concat("# ", EscapeForMarkdown(story.headline.text), "\n\n");
+  const bool has_output = !story.printed.empty() && !(limits.is_short() && story.has_crash_stack);
+  const bool repeats_output = has_output && limits.is_short() && story.first_dying_line != UINT32_MAX;
+  if (has_output) {
+    text += Concat(Indented(AroundError(story.printed, limits.printed)), "\n");
+  }
+  if (ShowsSummary(story) && !repeats_output)
+    text += Concat(SummaryInMarkdown(Shortened(story.why, limits.sentence_columns)), "\n");
+  if (story.cause.has_value() && !limits.is_short()) text += NeededFaultsInWords(*story.cause);
+  if (story.experiments.window.has_value())
+    text += Concat("**Window:** ", sentence(InWords(*story.experiments.window)));
+  if (const CauseWords cause = CauseWordsOf(story);
+      !cause.label.empty() && !(limits.is_short() && cause.remedy.empty())) {
+    text += Concat("**", cause.label, ":** ", sentence(cause.why), limits.is_short() ? "" : sentence(cause.evidence));
+  }
+  const RunConfig& config = evidence.config();
+  text += Concat("Workload ", config.workload, ", ", Counted(ServerNames(config.nodes).size(), "node"), ", seed ",
+                 ToString(SeedOf(config)), ": ", story.kind, ".\n\n", MomentsInMarkdown(story.moments, limits));
+  if (!story.faults_note.empty() && !limits.is_short()) text += Concat(story.faults_note, "\n\n");
+  return text + BlocksInMarkdown(story.stacks, limits);
+}
+
+std::string TimelineSection(const std::string& rows, const std::vector<ReportEvent>& events, const Story& story,
+                            bool is_short) {
+  if (rows.empty()) return "";
+  std::string legend = story.blamed.empty() ? "" : "`*` marks the cause. ";
+  const bool has_missing = is_short && !story.experiments.missing.empty();
+  if (!story.experiments.extra.empty() || has_missing) {
+    legend += Concat("`+`: not in the passing run without ", EscapeForMarkdown(story.experiments.without), ". ",
+                     has_missing ? "`-`: only in that run. " : "");
+  }
+  if (std::ranges::any_of(events, &ReportEvent::connection)) legend += "`#1`: a connection. ";
+  if (!legend.empty()) legend.replace(legend.size() - 1, 1, "\n\n");
+  return Concat("## What happened\n\n", rows, "\n", legend);
+}
+
+std::string EndOfLongReport(const Story& story, const Evidence& evidence, const ReportRequest& request) {
+  std::string text;
+  if (const std::string other = OtherTraffic(story, evidence); !other.empty()) text += Concat(other.substr(1), "\n");
+  if (!story.experiments.missing.empty()) {
+    text += Concat("Only the passing run without ", EscapeForMarkdown(story.experiments.without), " has these:\n\n",
+                   ShortTimelineRows(story.experiments.missing, {}, "", kScreenLines), "\n");
+  }
+  if (!CauseWordsOf(story).remedy.empty() && !story.cause->passing_run.empty()) {
+    text += Concat("## The run without the cause\n\n    ", ProgramName(), " replay ",
+                   ShellWord(story.cause->passing_run), "\n\n");
+  }
+  text += "## Reproduce this run\n\n";
+  if (HasShellCommand(evidence.config())) text += Concat("    ", ShellCommand(evidence.config()), "\n");
+  text += Concat("    ", ProgramName(), " replay ", RunWord(request.directory), "\n");
+  text += "\nTo try a fix, rebuild the program or its image, and replay. A pass exits with 0.\n";
+  if (!RepeatsStory(story, evidence)) text += Concat("\n## What the checker says\n\n", Indented(story.reason));
+  if (request.suggests_bisect) {
+    text += Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", RunWord(request.directory), "\n");
+  }
+  return request.others.empty() ? text : Concat(text, "\n## Other failures of this run\n\n", request.others);
+}
+
+std::string ShortReport(const Story& story, const Evidence& evidence, const ReportRequest& request,
+                        const std::vector<ReportEvent>& events, std::string_view value) {
+  const std::string end = Concat("For more, use `explain --full`", request.suggests_bisect ? " or `bisect`" : "",
+                                 ". To try a fix, rebuild and run:\n\n    ", ProgramName(), " replay ",
+                                 RunWord(request.directory), "\n");
+  const std::string all = ShortTimelineRows(events, story.experiments.missing, value, kScreenLines);
+  const size_t frame = PrintedLinesOf(TimelineSection(all, events, story, true) + end) - PrintedLinesOf(all);
+  std::string head;
+  size_t room = 0;
+  for (const HeadLimits& limits : kShortHeads) {
+    head = HeadOf(story, evidence, limits);
+    const size_t used = PrintedLinesOf(head) + frame;
+    room = kScreenLines - std::min(used, kScreenLines);
+    // The last two limits cut evidence that is worth more than a row.
+    const size_t wanted = &limits < std::end(kShortHeads) - 3 ? kMinTimelineLines : kMinTimelineLines / 2;
+    if (used + std::min(PrintedLinesOf(all), wanted) <= kScreenLines) break;
+  }
+  return Concat(head,
+                TimelineSection(ShortTimelineRows(events, story.experiments.missing, value, room), events, story, true),
+                end);
+}
+
 }  // namespace
 
 std::string EscapeForMarkdown(std::string_view text) {
@@ -157,40 +266,16 @@ std::string EscapeForMarkdown(std::string_view text) {
   return escaped;
 }
 
-std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string_view directory) {
-  const RunConfig& config = evidence.config();
-  std::string text = Concat("# ", EscapeForMarkdown(story.headline.text), "\n\n");
-  if (!story.printed.empty()) text += Concat(Indented(story.printed), "\n");
-  const CauseWords cause = CauseWordsOf(story);
-  if (ShowsSummary(story)) text += Concat(SummaryInMarkdown(story.why), "\n");
-  if (story.cause.has_value()) text += NeededFaultsInWords(*story.cause);
-  if (!cause.label.empty()) {
-    text += Concat("**", cause.label, ":** ", EscapeForMarkdown(cause.why), "\n\n", EscapeForMarkdown(cause.evidence),
-                   "\n\n");
-  }
-  const size_t servers = ServerNames(config.nodes).size();
-  text += Concat("Workload ", config.workload, ", ", servers, servers == 1 ? " node" : " nodes",
-                 ", seed ", ToString(SeedOf(config)), ": ", story.kind, ".\n\n");
-  for (size_t i = 0; i < story.moments.size() && story.moments.size() > 1; ++i) {
-    const Moment& moment = story.moments[i];
-    text += absl::StrFormat("%d. **%.3f s**  %s\n", i + 1, static_cast<double>(moment.time.ns()) / 1e9,
-                            EscapeForMarkdown(moment.text));
-  }
-  if (!story.faults_note.empty()) text += Concat(story.moments.size() > 1 ? "\n" : "", story.faults_note, "\n");
-  if (const std::string timeline = Timeline(story, evidence); !timeline.empty()) {
-    text += Concat("\n## What happened\n\n", timeline, story.blamed.empty() ? "" : "\n`*` marks the cause.\n",
-                   OtherTraffic(story, evidence));
-  }
-  if (!cause.remedy.empty() && !story.cause->passing_run.empty()) {
-    text += Concat("\n## The run without the cause\n\n    ", ProgramName(), " replay ",
-                   ShellWord(story.cause->passing_run), "\n");
-  }
-  text += "\n## Reproduce this run\n\n";
-  if (HasShellCommand(config)) text += Concat("    ", ShellCommand(config), "\n");
-  text += Concat("    ", ProgramName(), " replay ", RunWord(std::string(directory)), "\n");
-  text += "\nTo try a fix, rebuild the program or its image, and replay. A pass exits with 0.\n";
-  if (!RepeatsStory(story, evidence)) text += Concat("\n## What the checker says\n\n", Indented(story.reason));
-  return text;
+std::string ToMarkdown(const Story& story, const Evidence& evidence, const ReportRequest& request) {
+  std::vector<ReportEvent> events = ReportEventsOf(story, evidence);
+  EraseToldOperations(story, evidence, &events);
+  const std::string_view value = AssertedValueOf(story, evidence).value_or(AssertedValue()).token;
+  std::vector<ReportEvent> shown = events;
+  if (request.length != ReportRequest::Length::kFull) ShortenCalls(value, &shown);
+  std::string text = Concat(HeadOf(story, evidence, {}), TimelineSection(TimelineRows(shown), events, story, false),
+                            EndOfLongReport(story, evidence, request));
+  if (request.length != ReportRequest::Length::kOneScreen || PrintedLinesOf(text) <= kScreenLines) return text;
+  return ShortReport(story, evidence, request, events, value);
 }
 
 }  // namespace gyre

@@ -12,7 +12,19 @@ namespace gyre {
 // Puts a backslash before each character that would be markup. Others stay as they are, for a reader in a terminal.
 std::string EscapeForMarkdown(std::string_view text);
 
-// `directory`: where the run is stored.
-std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string_view directory);
+struct ReportRequest {
+  enum class Length : uint8_t {
+    kOneScreen,  // at most 50 lines at 80 columns
+    kNormal,
+    kFull,  // with whole requests and responses
+  };
+
+  std::string directory;  // of the stored run
+  Length length = Length::kNormal;
+  bool suggests_bisect = false;
+  std::string others = {};  // a Markdown list of the run's other failures
+};
+
+std::string ToMarkdown(const Story& story, const Evidence& evidence, const ReportRequest& request);
 
 }  // namespace gyre

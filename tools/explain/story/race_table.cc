@@ -74,6 +74,18 @@ std::vector<ThreadStretch> StretchesOf(const std::vector<ThreadEvent>& events) {
   return stretches;
 }
 
+// The first later stretch in which another thread runs the line of the pause, or stretches.size(). Python switches
+// threads a few bytecodes after a pause, so that stretch need not be next to the pause.
+size_t RacingStretch(const std::vector<ThreadStretch>& stretches, size_t pause) {
+  const ThreadEvent& paused = *stretches[pause].back();
+  const auto races = [&](const ThreadEvent* event) {
+    return event->line == paused.line && ActorOf(*event) != ActorOf(paused);
+  };
+  size_t i = pause + 1;
+  while (i < stretches.size() && std::ranges::none_of(stretches[i], races)) ++i;
+  return i;
+}
+
 // The indexes of the stretches to show. The most important ones get the columns first.
 std::set<size_t> StretchesToShow(const std::vector<ThreadStretch>& stretches) {
   std::vector<size_t> pauses;
@@ -92,6 +104,7 @@ std::set<size_t> StretchesToShow(const std::vector<ThreadStretch>& stretches) {
   };
   for (size_t distance = 0; distance <= kStretchesAtEachEnd; ++distance) {
     for (const size_t pause : pauses) {
+      if (distance == 1) show(RacingStretch(stretches, pause));
       size_t end = pause + 1;
       while (end < stretches.size() && ActorOf(*stretches[end][0]) != ActorOf(*stretches[pause][0])) ++end;
       if (end - pause >= distance) show(end - distance);

@@ -1,6 +1,7 @@
 #include "tools/explain/story/report_events.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "tools/base/console.h"
 #include "tools/explain/story/call_words.h"
 #include "tools/explain/story/fault_moments.h"
+#include "tools/explain/story/stack_words.h"
 #include "tools/explain/words/outcome.h"
 #include "tools/trace/delivery_order.h"
 #include "tools/trace/traffic.h"
@@ -43,30 +45,18 @@ void AddOperationEvents(const Operation& operation, size_t columns, const Eviden
                      Shortened(EscapeForTerminal(result.Dump()), columns)});
 }
 
-ReportEvent MessageEvent(uint32_t number, const Story& story, const Evidence& evidence) {
-  const Trace& trace = *evidence.trace();
-  const TraceMessage& m = trace.messages[number];
-  std::string body = evidence.BodyOf(number);
-  if (PacketSummary packet; m.is_packet && ParseSummary(body, &packet)) {
-    body = Concat(PortOf(trace, m), ": ", evidence.DecodedTextOf(number).value_or(PacketInWords(packet)));
-  }
-  std::vector<std::string> fates;
-  if (m.fate == Fate::kLost || m.sent_again)
-    fates.push_back(Concat("LOST: ", EscapeForTerminal(trace.reasons[m.lost])));
-  if (m.fate == Fate::kTaken && (!m.sent_again || story.moments.empty() || m.ended <= story.moments.back().time.ns())) {
-    fates.push_back(Concat("(arrives ", LengthInWords(Duration(m.ended - m.sent)), " later)"));
-  }
-  return {.time = m.sent,
-          .text = Concat(trace.endpoints[m.from].name, " -> ", trace.endpoints[m.to].name),
-          .body = WholeText(body),
-          .fate = absl::StrJoin(fates, "  "),
-          .is_blamed = std::binary_search(story.blamed.begin(), story.blamed.end(), number)};
+std::string TagIfSlow(int64_t ns) {
+  return ns < Milliseconds(500).ns() ? "" : Concat(" (", LengthInWords(Duration(ns)), ")");
 }
 
-ReportEvent CallEvent(const RequestTrace& request, const CallSpan& span, const Story& story, const Evidence& evidence) {
+double RelevanceOf(const TraceMessage& m, const Trace& trace) {
+  if (m.is_packet) return m.size > 0 ? 1 : relevance::kRepeatsSummary;
+  if (trace.IsClient(m.from) || trace.IsClient(m.to)) return relevance::kRepeatsSummary;
+  return m.fate == Fate::kLost ? relevance::kDisturbed : relevance::kCarriesValue;
+}
+
+ReportEvent SpanEvent(const RequestTrace& request, const CallSpan& span, const Story& story, const Evidence& evidence) {
   const ServiceCall& call = evidence.calls().calls[span.call];
-  const std::vector<TraceEndpoint>& nodes = evidence.trace()->endpoints;
-  const int64_t start = evidence.calls().StartOf(span.call);
   std::vector<std::string> notes;
   if (span.fault.has_value()) notes.push_back(Concat("FAULT: ", InWords(evidence.faults()[*span.fault])));
   if (span.skipped != kNoEndpoint) notes.push_back(SkippedCallInWords(span, evidence));
@@ -77,16 +67,47 @@ ReportEvent CallEvent(const RequestTrace& request, const CallSpan& span, const S
                            " with the same result"));
   }
   if (span.depth == 0 && request.left_out > 0) notes.push_back(Concat("without ", request.left_out, " of its calls"));
-  return {.time = start,
-          .kind = ReportEvent::Kind::kCall,
-          .text = Concat(nodes[call.from].name, " -> ", nodes[call.to].name),
-          .body = RequestInWords(call),
-          .fate = Concat("(", LengthInWords(Duration(call.ended - start)), ")"),
-          .note = absl::StrJoin(notes, "; "),
-          .response = ResponseInWords(call),
-          .depth = span.depth,
-          .is_blamed = std::find_first_of(call.packets.begin(), call.packets.end(), story.blamed.begin(),
-                                          story.blamed.end()) != call.packets.end()};
+  ReportEvent event = CallEvent(span.call, evidence);
+  event.note = absl::StrJoin(notes, "; ");
+  event.depth = span.depth;
+  event.is_blamed = std::ranges::find_first_of(call.packets, story.blamed) != call.packets.end();
+  if (span.has_value || request.is_on_path)
+    event.relevance = span.has_value ? relevance::kCarriesValue : relevance::kNearFault;
+  if (span.has_value && !event.source.empty()) event.relevance = relevance::kCodeWithValue;
+  if (span.fault.has_value()) event.tags += " FAULT";
+  if (span.skipped != kNoEndpoint) event.tags += Concat(": ", SkippedCallInWords(span, evidence));
+  if (span.fault.has_value()) event.relevance += relevance::kDisturbed;
+  return event;
+}
+
+// An event that is there for several reasons is more relevant.
+void MergeEvents(const std::vector<ReportEvent>& more, std::vector<ReportEvent>* events) {
+  for (const ReportEvent& event : more) {
+    const auto same = std::ranges::find_if(*events, [&](const ReportEvent& other) {
+      return other.time == event.time && other.text == event.text && other.body == event.body;
+    });
+    if (same == events->end()) {
+      events->push_back(event);
+      continue;
+    }
+    same->novelty = std::max(same->novelty, event.novelty);
+    same->relevance = std::max(same->relevance, event.relevance) + 1;
+  }
+}
+
+// Numbers the connections between a client and a server, if some of their calls share one and others do not.
+void NumberConnections(std::vector<ReportEvent>* events) {
+  std::map<std::string, std::map<uint32_t, uint32_t>> numbers;
+  std::set<std::string> shared;
+  for (const ReportEvent& event : *events) {
+    if (event.connection == 0) continue;
+    std::map<uint32_t, uint32_t>& known = numbers[event.text];
+    if (!known.try_emplace(event.connection, static_cast<uint32_t>(known.size() + 1)).second) shared.insert(event.text);
+  }
+  for (ReportEvent& event : *events) {
+    const bool matters = event.connection != 0 && shared.contains(event.text) && numbers[event.text].size() > 1;
+    event.connection = matters ? numbers[event.text][event.connection] : 0;
+  }
 }
 
 // Adds the faults in `shown`, and those in force at an event. Of the others between the events, it adds the first few:
@@ -116,6 +137,58 @@ void AddFaultEvents(std::set<size_t> shown, const Story& story, const Evidence& 
 
 }  // namespace
 
+ReportEvent MessageEvent(uint32_t number, const Story& story, const Evidence& evidence) {
+  const Trace& trace = *evidence.trace();
+  const TraceMessage& m = trace.messages[number];
+  std::string body = evidence.BodyOf(number);
+  if (PacketSummary packet; m.is_packet && ParseSummary(body, &packet)) {
+    body = Concat(PortOf(trace, m), ": ", evidence.DecodedTextOf(number).value_or(PacketInWords(packet)));
+  }
+  std::vector<std::string> fates;
+  if (m.fate == Fate::kLost || m.sent_again)
+    fates.push_back(Concat("LOST: ", EscapeForTerminal(trace.reasons[m.lost])));
+  if (m.fate == Fate::kTaken && (!m.sent_again || story.moments.empty() || m.ended <= story.moments.back().time.ns())) {
+    fates.push_back(Concat("(arrives ", LengthInWords(Duration(m.ended - m.sent)), " later)"));
+  }
+  return {.time = m.sent,
+          .text = Concat(trace.endpoints[m.from].name, " -> ", trace.endpoints[m.to].name),
+          .body = WholeText(body),
+          .fate = absl::StrJoin(fates, "  "),
+          .is_blamed = std::binary_search(story.blamed.begin(), story.blamed.end(), number),
+          .tags = m.fate == Fate::kLost ? " LOST" : TagIfSlow(m.ended - m.sent),
+          .relevance = RelevanceOf(m, trace)};
+}
+
+ReportEvent LogEvent(uint32_t line, const Evidence& evidence) {
+  const LogLine& logged = evidence.log()[line];
+  return {.time = logged.time.ns(),
+          .kind = ReportEvent::Kind::kLog,
+          .text = Concat(evidence.config().nodes[logged.node].name, " logs:"),
+          .body = WholeText(AsText(logged)),
+          .relevance = logged.is_known ? relevance::kDisturbed : 1};
+}
+
+ReportEvent CallEvent(uint32_t number, const Evidence& evidence) {
+  const ServiceCall& call = evidence.calls().calls[number];
+  const std::vector<TraceEndpoint>& nodes = evidence.trace()->endpoints;
+  const int64_t start = evidence.calls().StartOf(number);
+  const std::string first = evidence.BodyOf(call.packets[0]);
+  PacketSummary packet;
+  const bool has_connection = call.protocol != "tcp" && ParseSummary(first, &packet);
+  const auto request = std::ranges::find_if(call.packets, [&](uint32_t i) {
+    return evidence.trace()->messages[i].from == call.from && evidence.trace()->messages[i].size > 0;
+  });
+  return {.time = start,
+          .kind = ReportEvent::Kind::kCall,
+          .text = Concat(nodes[call.from].name, " -> ", nodes[call.to].name),
+          .body = RequestInWords(call),
+          .fate = Concat("(", LengthInWords(Duration(call.ended - start)), ")"),
+          .response = ResponseInWords(call),
+          .tags = TagIfSlow(call.ended - start),
+          .source = request == call.packets.end() ? "" : SourceOfPacket(*request, evidence),
+          .connection = has_connection ? (packet.connection.incarnation << 24) + packet.connection.count : 0};
+}
+
 std::string ReportTime(int64_t ns) { return absl::StrFormat("%.6f s", static_cast<double>(ns) / 1e9); }
 
 std::string DeliveryNote(const Trace& trace, uint32_t number, const ValueTrail& trail) {
@@ -142,41 +215,49 @@ std::vector<ReportEvent> ReportEventsOf(const Story& story, const Evidence& evid
     const size_t first = events.size();
     AddOperationEvents(evidence.OperationAt(invoke), has_messages ? kOperationValueColumns : kMaxWireText, evidence,
                        &events);
-    for (size_t i = first; i < events.size(); ++i) events[i].operation = invoke;
+    for (size_t i = first; i < events.size(); ++i) {
+      events[i].operation = invoke;
+      const bool is_told = std::ranges::count(story.operations, invoke) > 0;
+      events[i].relevance = is_told ? relevance::kRepeatsSummary : 1;
+    }
   }
   for (const uint32_t number : trail.messages) {
     events.push_back(MessageEvent(number, story, evidence));
     events.back().note = DeliveryNote(*evidence.trace(), number, trail);
+    if (events.back().note.empty()) continue;
+    events.back().tags += trail.second_deliveries.contains(number) ? " DUPLICATED" : " REORDERED";
+    events.back().relevance += 1;
   }
   std::set<size_t> faults;
   for (const RequestTrace& request : story.requests) {
     for (const CallSpan& span : request.spans) {
-      events.push_back(CallEvent(request, span, story, evidence));
+      events.push_back(SpanEvent(request, span, story, evidence));
       if (span.fault.has_value()) faults.insert(*span.fault);
     }
   }
-  for (const uint32_t i : trail.lines) {
-    const LogLine& line = evidence.log()[i];
-    events.push_back({line.time.ns(), ReportEvent::Kind::kLog,
-                      Concat(evidence.config().nodes[line.node].name, " logs:"), WholeText(AsText(line))});
-  }
+  for (const uint32_t i : trail.lines) events.push_back(LogEvent(i, evidence));
+  MergeEvents(story.context, &events);
+  MergeEvents(story.experiments.extra, &events);
   AddFaultEvents(std::move(faults), story, evidence, &events);
   std::stable_sort(events.begin(), events.end(), [](const ReportEvent& a, const ReportEvent& b) {
     return std::pair(a.time, a.kind) < std::pair(b.time, b.kind);
   });
+  NumberConnections(&events);
   return events;
 }
 
 Json ToJson(const ReportEvent& event) {
-  constexpr std::string_view kKinds[] = {"fault", "invoke", "message", "call", "log", "completion"};
   return Json::ObjectOf({{"time", event.time},
-                         {"kind", kKinds[static_cast<size_t>(event.kind)]},
+                         {"kind", kReportEventKinds[static_cast<size_t>(event.kind)]},
                          {"text", event.text},
                          {"body", event.body},
                          {"fate", event.fate},
                          {"note", event.note},
                          {"response", event.response},
                          {"depth", uint64_t{event.depth}},
+                         {"source", event.source},
+                         {"connection", uint64_t{event.connection}},
+                         {"only_failing", event.novelty > 0},
                          {"blamed", event.is_blamed}});
 }
 

@@ -2,11 +2,13 @@
 
 #include <utility>
 
+#include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/story/request_story.h"
+#include "tools/explain/story/timeline_rows.h"
 #include "tools/resolve/run_options.h"
 
 namespace gyre {
@@ -21,6 +23,29 @@ Json CauseReportToJson(const Cause& cause) {
       {{"faults", std::move(faults)}, {"label", words.label}, {"text", words.why}, {"evidence", words.evidence}});
 }
 
+Json BlocksToJson(const Story& story) {
+  Json::Array blocks;
+  const auto add = [&](const std::string& title, const std::vector<std::string>& lines) {
+    blocks.push_back(Json::ObjectOf({{"title", title}, {"lines", Json::Array(lines.begin(), lines.end())}}));
+  };
+  const auto add_events = [&](const std::string& title, std::vector<ReportEvent> events) {
+    std::ranges::stable_sort(events, {}, &ReportEvent::time);
+    std::vector<std::string> lines;
+    for (const ReportEvent& event : events) {
+      const std::string line = Concat(RoundedTime(event.time), "  ", InOneLine(event));
+      if (std::ranges::count(lines, line) == 0) lines.push_back(line);
+    }
+    if (!lines.empty()) add(title, lines);
+  };
+  const Experiments& experiments = story.experiments;
+  if (experiments.window.has_value()) add(InWords(*experiments.window), {});
+  for (const EvidenceBlock& block : story.stacks) add(block.title, block.lines);
+  add_events("Reactions to the faults:", story.context);
+  add_events(Concat("The passing run without ", experiments.without, " lacks these:"), experiments.extra);
+  add_events(Concat("Only the passing run without ", experiments.without, " has these:"), experiments.missing);
+  return blocks;
+}
+
 Json ReportToJson(const Story& story, const Evidence& evidence, const std::string& directory) {
   const RunConfig& config = evidence.config();
   Json::Array moments;
@@ -33,6 +58,7 @@ Json ReportToJson(const Story& story, const Evidence& evidence, const std::strin
                          {"output", story.printed},
                          {"summary", story.why},
                          {"faults_note", story.faults_note},
+                         {"evidence", BlocksToJson(story)},
                          {"checker", story.reason},
                          {"workload", config.workload},
                          {"seed", ToString(SeedOf(config))},

@@ -9,6 +9,8 @@
 
 namespace gyre {
 
+// The stacks and the results of experiments, as [{"title", "lines"}].
+Json BlocksToJson(const Story& story);
 Json ReportToJson(const Story& story, const Evidence& evidence, const std::string& directory);
 Json CauseReportToJson(const Cause& cause);
 

@@ -55,7 +55,7 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
   const std::string teller =
       is_finding || story->printed.empty() ? "" : evidence.OperationAt(story->operations.back()).node;
   for (uint32_t i = 0; i < log.size(); ++i) {
-    if (log[i].time < stretch.from || log[i].time > stretch.to) continue;
+    if (log[i].time < stretch.from || log[i].time > stretch.to || i >= story->first_dying_line) continue;
     if (log[i].time == stretch.to && story->printed.find(log[i].text) != std::string::npos) continue;
     if (evidence.config().nodes[log[i].node].name != teller) near.push_back(i);
   }
@@ -70,10 +70,9 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
   near.resize(std::min(near.size(), kMaxComparedLines));
   std::erase_if(near, [&](uint32_t i) { return evidence.RepeatsMessage(log[i]); });
   if (near.size() > kMostLines) near.resize(kMostLines);
-  // Start-up lines are rare but explain nothing, except those of real servers, which tell their roles.
-  const bool has_packets = evidence.trace() != nullptr && evidence.trace()->has_packets;
-  const Instant begun = has_packets || evidence.history().size() == 0 ? Instant() : evidence.history()[0].time;
-  const auto first = std::find_if(near.begin(), near.end(), [&](uint32_t i) { return log[i].time >= begun; });
+  // Start-up lines are rare but explain nothing, except those that tell the role of a server.
+  const Instant begun = evidence.history().size() == 0 ? Instant() : evidence.history()[0].time;
+  const auto first = std::ranges::find_if(near, [&](uint32_t i) { return log[i].time >= begun || log[i].is_known; });
   if (first != near.end() && IsRare(log[*first], evidence) && !is_finding) {
     const LogLine& rarest = log[*first];
     const std::string text = AsText(rarest);
@@ -166,20 +165,24 @@ std::string LastWords(const RunFinding& finding, const Evidence& evidence) {
   return last == nullptr ? "" : Concat("Its last log line: ", EscapeForTerminal(AsText(*last)));
 }
 
-// The lines that a node wrote as it died: its exception, with the stack trace.
-std::string DyingOutput(const RunFinding& finding, const Evidence& evidence) {
+// Sets the lines that a node wrote as it died: its exception, with the stack trace.
+void AddDyingOutput(const RunFinding& finding, const Evidence& evidence, Story* story) {
   constexpr size_t kMaxLines = 24;
-  std::vector<std::string_view> lines;
-  for (const LogLine& line : evidence.log()) {
+  std::vector<uint32_t> lines;
+  std::string text;
+  for (uint32_t i = 0; i < evidence.log().size(); ++i) {
+    const LogLine& line = evidence.log()[i];
     const bool is_last = line.time <= finding.time && line.time + kReaction >= finding.time;
     if (!is_last || evidence.config().nodes[line.node].name != finding.node) continue;
-    if (lines.size() > kMaxLines || !evidence.RepeatsMessage(line)) lines.push_back(line.text);
+    if (lines.size() <= kMaxLines && evidence.RepeatsMessage(line)) continue;
+    text += Concat(lines.empty() ? "" : "\n", line.text);
+    lines.push_back(i);
   }
-  // Python prints the error last, and most other runtimes print it first.
-  if (lines.size() > kMaxLines) *lines.erase(lines.begin() + kMaxLines / 2, lines.end() - kMaxLines / 2) = "...";
-  std::string text;
-  for (const std::string_view line : lines) text += Concat(text.empty() ? "" : "\n", line);
-  return lines.size() > 1 ? text : "";
+  if (lines.size() < 2) return;
+  const std::string_view assertion = FailedAssertionOf(text);
+  const auto before = assertion.empty() ? 0 : std::count(text.c_str(), assertion.data(), '\n');
+  story->first_dying_line = lines[static_cast<size_t>(before)];
+  story->printed = AroundError(text, kMaxLines);
 }
 
 // `facts` are those of a finding, or a witness.
@@ -232,6 +235,9 @@ Story TellAnomaly(const Anomaly& anomaly, const std::string& text, const Evidenc
   if (!TellWell(anomaly, evidence, &story) && !TellCommand(anomaly, evidence, &story)) {
     TellPlainly(anomaly, evidence, &story);
   }
+  if (const Json* why = anomaly.witness.Find("why"); why != nullptr && why->is_string() && story.why.empty()) {
+    story.why = EscapeForTerminal(why->AsString());
+  }
   AddSurroundings(evidence, false, &story);
   return story;
 }
@@ -252,7 +258,7 @@ Story TellFinding(const RunFinding& finding, const Evidence& evidence) {
                            AsSentence(Concat(finding.node, finding.node.empty() ? "" : ": ", finding.kind))});
   if (finding.kind == "exit" || finding.kind == "signal") {
     story.why = LastWords(finding, evidence);
-    story.printed = DyingOutput(finding, evidence);
+    AddDyingOutput(finding, evidence, &story);
     story.assertion = ErrorLineOf(story.printed);
   }
   story.assertion += AssertionIn(finding.facts);

@@ -12,6 +12,7 @@
 #include "checkers/verdict.h"
 #include "sim/events/findings.h"
 #include "tools/explain/story/evidence.h"
+#include "tools/explain/story/experiments.h"
 #include "tools/explain/story/possible_values.h"
 #include "tools/explain/story/request_trace.h"
 #include "tools/explain/words/marked_text.h"
@@ -33,6 +34,12 @@ struct Sight {
   uint32_t to = 0;
   std::string text;  // "without 9"
   bool missed = false;
+};
+
+// A sentence, and the preformatted lines below it. Safe for a terminal.
+struct EvidenceBlock {
+  std::string title;
+  std::vector<std::string> lines;  // the most important first
 };
 
 struct Story {
@@ -61,6 +68,12 @@ struct Story {
   std::vector<RequestTrace> requests;  // the one to look at first comes first
   std::set<size_t> crossed;            // of the evidence's faults: those that broke the path of the failing value
   std::string faults_note;             // Markdown: how to learn which faults are needed; may be empty
+  std::vector<size_t> needed_faults;   // of the evidence's faults
+  std::vector<EvidenceBlock> stacks;
+  bool has_crash_stack = false;
+  uint32_t first_dying_line = UINT32_MAX;  // of the evidence's log: a dead node's error, which its crash report follows
+  std::vector<ReportEvent> context;  // the events that follow the needed faults
+  Experiments experiments;
 };
 
 // `text`: the anomaly in words, as the run's results have it.

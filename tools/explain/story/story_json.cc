@@ -12,6 +12,7 @@
 #include "tools/explain/story/excerpt.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/report_events.h"
+#include "tools/explain/story/report_json.h"
 #include "tools/explain/story/request_story.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/run_options.h"
@@ -325,6 +326,7 @@ Json ToJson(const Story& story, const Evidence& evidence) {
                          {"shows_why", ShowsSummary(story)},
                          {"needed_faults", story.cause.has_value() ? NeededFaultsInWords(*story.cause) : ""},
                          {"faults_note", story.faults_note},
+                         {"evidence", BlocksToJson(story)},
                          {"driver", driver == nullptr ? "" : driver->name},
                          {"reason", story.reason},
                          {"expected", story.expected},

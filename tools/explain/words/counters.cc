@@ -18,6 +18,7 @@ void AddAcceptable(Facts& facts, AnomalyWords* words) {
 }
 
 void AddGuess(Facts& facts, AnomalyWords* words) {
+  if (facts.Has("why")) return;
   const bool subtracts = facts.Get("subtracts") == Json(true);
   const Json& side = facts.Get("side");
   if (side == Json("below")) {

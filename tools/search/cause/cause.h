@@ -141,13 +141,18 @@ struct DeliveryGap {
     kNeverSent,    // no message between nodes had the element
     kNoGossip,     // there were no messages between nodes
     kNoResponses,  // the nodes sent nothing after the setup
+    kStaleRead,    // one of gyre's services returned an old value
+    kSameError,    // a node got one error again and again
   };
   Kind kind = Kind::kLost;
-  // Of kLost.
+  // Of the message.
   std::string from = {};
   std::string to = {};
   Instant time = {};
-  std::string reason = {};
+  std::string reason = {};   // for the loss; the old value; the error
+  std::string request = {};  // that it answers
+  std::string latest = {};   // the value that a stale read missed
+  uint64_t count = 0;        // of errors
 };
 
 inline constexpr char kPausesFile[] = "pauses.json";

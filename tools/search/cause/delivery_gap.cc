@@ -1,8 +1,10 @@
 #include "tools/search/cause/delivery_gap.h"
+#include "tools/run/first_problem.h"
 #include "tools/run/run.h"
 #include "tools/trace/operation.h"
 
 #include <algorithm>
+#include <map>
 
 namespace gyre {
 namespace {
@@ -77,13 +79,91 @@ bool WereSilent(const Trace& trace) {
          });
 }
 
+Json FieldOf(const Json& body, std::string_view name) { return body.Find(name) == nullptr ? Json() : *body.Find(name); }
+
+// The last stale value that a service gave to the node of one of the witness's reads, during that read.
+std::optional<DeliveryGap> StaleReadOf(const Json& witness, const RunConfig& config, const History& history,
+                                       const Trace& trace) {
+  std::vector<Operation> reads;
+  for (const int64_t position : NamedOperations(witness)) {
+    const auto at = static_cast<size_t>(position);
+    if (at < history.size() && history[at].f.text() == "read")
+      reads.push_back(OperationAt(history, at, CheckOptionsOf(config)));
+  }
+  std::optional<DeliveryGap> gap;
+  std::map<std::pair<uint32_t, std::string>, Json> latest;  // by service and key
+  BodyReader requests(trace);
+  for (size_t i = 0; i < trace.messages.size() && !reads.empty(); ++i) {
+    const TraceMessage& m = trace.messages[i];
+    if (trace.endpoints[m.from].role != NodeRole::kService || !m.is_response) continue;
+    const std::string& type = trace.types[m.type];
+    const bool is_write = type == "write_ok" || type == "cas_ok";
+    const auto is_during = [&](const Operation& read) {
+      return read.node == trace.endpoints[m.to].name && read.from.ns() <= m.sent && m.ended <= read.to.ns();
+    };
+    if (!is_write && (trace.types[trace.messages[m.cause].type] != "read" || std::ranges::none_of(reads, is_during)))
+      continue;
+    const Json request = ParseJson(requests.Read(m.cause).value_or("")).value_or(Json());
+    const std::string key = FieldOf(request, "key").Dump();
+    Json& newest = latest[{m.from, key}];
+    if (is_write) {
+      newest = FieldOf(request, type == "cas_ok" ? "to" : "value");
+    } else if (const Json value = FieldOf(ParseJson(trace.Body(i).value_or("")).value_or(Json()), "value");
+               value != newest) {
+      gap = {DeliveryGap::Kind::kStaleRead,
+             trace.endpoints[m.from].name,
+             trace.endpoints[m.to].name,
+             Instant(m.sent),
+             value.is_null() ? "nothing" : value.Dump(),
+             key,
+             newest.Dump()};
+    }
+  }
+  return gap;
+}
+
+// The commonest error that a node received, if it is much more common than operations.
+std::optional<DeliveryGap> RepeatedErrorOf(const History& history, const Trace& trace) {
+  constexpr uint64_t kMinRepeats = 10;
+  std::map<std::pair<uint32_t, std::string>, uint64_t> counts;
+  std::pair<uint64_t, size_t> commonest;  // its count, and its last message
+  BodyReader bodies(trace);
+  for (size_t i = 0; i < trace.messages.size(); ++i) {
+    const TraceMessage& m = trace.messages[i];
+    if (!m.is_response || !trace.IsServer(m.to) || trace.types[m.type] != "error") continue;
+    const Json body = ParseJson(bodies.Read(i).value_or("")).value_or(Json());
+    commonest = std::max(commonest, {++counts[{m.to, FieldOf(body, "code").Dump()}], i});
+  }
+  const auto [count, last] = commonest;
+  if (count < kMinRepeats + history.size()) return std::nullopt;
+  const TraceMessage& m = trace.messages[last];
+  const Json body = ParseJson(trace.Body(last).value_or("")).value_or(Json());
+  return DeliveryGap{DeliveryGap::Kind::kSameError,
+                     trace.endpoints[m.from].name,
+                     trace.endpoints[m.to].name,
+                     Instant(m.sent),
+                     FieldOf(body, body.Find("text") ? "text" : "code").Dump(),
+                     trace.Body(m.cause).value_or(""),
+                     "",
+                     count};
+}
+
+bool IsWrongRead(const Anomaly& anomaly) {
+  constexpr std::string_view kKinds[] = {"lost", "nonlinearizable", "wrong-final-read", "wrong-read"};
+  return std::ranges::count(kKinds, anomaly.kind) > 0;
+}
+
+bool LacksSuccess(const Anomaly& anomaly) { return anomaly.kind == "no-success" || anomaly.kind == "availability"; }
+
 }  // namespace
 
-bool MayHaveDeliveryGap(const Anomaly& anomaly) { return anomaly.kind == "lost" || anomaly.kind == "no-success"; }
+bool MayHaveDeliveryGap(const Anomaly& anomaly) { return IsWrongRead(anomaly) || LacksSuccess(anomaly); }
 
 Cause FindDeliveryGap(const Anomaly& anomaly, const RunConfig& config, const History& history, const Trace& trace) {
   Cause cause;
-  if (anomaly.kind == "lost") cause.gap = WhyLost(anomaly.witness, config, history, trace);
+  if (IsWrongRead(anomaly)) cause.gap = StaleReadOf(anomaly.witness, config, history, trace);
+  if (LacksSuccess(anomaly)) cause.gap = RepeatedErrorOf(history, trace);
+  if (anomaly.kind == "lost" && !cause.gap.has_value()) cause.gap = WhyLost(anomaly.witness, config, history, trace);
   if (anomaly.kind == "no-success" && WereSilent(trace)) cause.gap = {DeliveryGap::Kind::kNoResponses};
   return cause;
 }

@@ -1,5 +1,5 @@
 // Causes that no checker can know, as they are in the messages of a run: an element was lost with a message that nobody
-// sent again, or the nodes never answered.
+// sent again, the nodes never answered, a service returned a stale value, or one error repeats.
 #pragma once
 
 #include "checkers/verdict.h"

@@ -13,6 +13,7 @@ import {waterfallElement} from "./waterfall.js";
 
 const OWN = ["failure", "at", "steps", "passes"];  // members of the address
 const MOST_TABS = 6;                               // until asked for more
+const OPEN_EVIDENCE = 2;                           // more would push the picture off the screen
 
 export class StoryView {
   // Fills `place`, which is on the page: the picture is as wide as it has room there, and comes with the sentence.
@@ -28,6 +29,7 @@ export class StoryView {
     this.why = el("p", {class: "why"});
     this.moments = el("ol", {class: "moments"});
     this.note = el("p", {class: "quiet", id: "faults-note"});
+    this.evidence = el("div", {id: "evidence"});
     this.requests = el("div", {});
     this.stage = el("div", {class: "stage"});
     this.bubble = el("div", {class: "bubble", role: "status", hidden: true});
@@ -35,7 +37,7 @@ export class StoryView {
     this.checker = el("pre", {});
     this.strip = new Strip(answer, (failure) => this.choose(failure));
     this.element = el("section", {id: "story"}, this.tabs, this.headline, this.printed, this.why, this.cause, this.moments, this.note,
-      this.requests, this.stage, this.excerpt, el("details", {id: "checker"}, el("summary", {}, "Checker output"), this.checker));
+      this.evidence, this.requests, this.stage, this.excerpt, el("details", {id: "checker"}, el("summary", {}, "Checker output"), this.checker));
     replace(place, this.element);
     this.read();
     this.show();
@@ -78,6 +80,8 @@ export class StoryView {
       causeElements(story.cause));
     replace(this.note, (story.faults_note ?? "").split("`").map((part, i) => i % 2 ? el("code", {}, part) : part));
     this.note.hidden = !story.faults_note;
+    replace(this.evidence, (story.evidence ?? []).map(({title, lines}, i) => lines.length === 0 ? el("p", {class: "words"}, visible(title))
+      : el("details", {open: i < OPEN_EVIDENCE}, el("summary", {}, visible(title)), el("pre", {class: "log"}, visible(lines.join("\n"))))));
     replace(this.requests, waterfallElement(story));
     this.element.classList.toggle("has-requests", this.requests.hasChildNodes());
     replace(this.why, story.shows_why ?? !story.cause?.remedy ? visible(story.why) : "");  // one answer

@@ -74,7 +74,8 @@ CLI::Option* AddTo(CLI::App& app, const OptionSpec& spec) {
 void AppendHelpLine(const OptionSpec& spec, const std::string& otherwise, std::string* out) {
   std::string left = spec.letter == 0 ? "    " : Concat("-", std::string(1, spec.letter), ", ");
   left += Concat("--", spec.name, spec.takes == nullptr ? "" : " ", spec.takes == nullptr ? "" : spec.takes);
-  const std::string help = Concat(HelpOf(spec), otherwise.empty() ? "" : Concat(" (", otherwise, ")"));
+  std::string help = HelpOf(spec);
+  if (!otherwise.empty() && help.find("(default: ") == std::string::npos) help += Concat(" (", otherwise, ")");
   *out += Concat(Hanging(absl::StrFormat("  %-29s  ", left), help), "\n");
 }
 

@@ -51,11 +51,14 @@ AnyCommand::AnyCommand(const CommandForm& form) : form_(form) {
 std::string AnyCommand::Help() const {
   std::string options;
   Describe([&](const std::vector<OptionEntry>& entries) {
+    std::vector<OptionEntry> others = entries;
     for (const absl::string_view name : absl::StrSplit(form_.main_options, ' ', absl::SkipEmpty())) {
       options += OptionsHelp(entries, std::vector{std::string(name)});
+      std::erase_if(others, [&](const OptionEntry& entry) { return name == entry.spec.name; });
     }
-    options += options.empty() ? CommandOptionsHelp(entries)
-                               : "\nMore: `gyre help options`, `gyre help faults` and `gyre help gyre.toml`.\n";
+    options += options.empty()       ? CommandOptionsHelp(entries)
+               : form_.takes_command ? "\nOther options:\n" + CommandOptionsHelp(others)
+                                     : "\nMore: `gyre help options`, `gyre help faults` and `gyre help gyre.toml`.\n";
   });
   std::string usage = Concat("gyre ", form_.name, form_.words[0] == '\0' ? "" : " ", form_.words);
   if (!absl::StrContains(usage, "[options]")) usage += " [options]";
@@ -155,7 +158,7 @@ ExitStatus RunCommand(const Words& words, const Console& console) {
   for (const AnyCommand* command : Commands()) names.push_back(command->form().name);
   const std::vector<std::string> near = NearestNames(name, names);
   console.Complain(Concat("Unknown command '", EscapeForTerminal(name), "'; ",
-                          near.empty() ? "`gyre help` lists the commands."
+                          near.empty() ? "`gyre help commands` lists the commands."
                                        : Concat("did you mean ", absl::StrJoin(near, " or "), "?")));
   return ExitStatus::kUsage;
 }

@@ -32,7 +32,7 @@ struct CommandForm {
   bool takes_command = false;       // its first word that is no option begins another command, as after --
   bool checks_words = true;         // false: the command does it
   size_t opens_packs = takes_run ? 1 : 0;  // so many of its first words may be packs, which stand for their runs
-  const char* main_options = "";           // if not empty, --help has only these; `gyre help options` has the others
+  const char* main_options = "";           // --help starts with these, and has no others unless `takes_command`
 };
 
 // Options of a command that has none.

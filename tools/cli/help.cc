@@ -5,7 +5,10 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
+#include "sim/faults/nemesis.h"
 #include "tools/cli/all_options.h"
 #include "tools/cli/command.h"
 
@@ -19,8 +22,7 @@ struct PageRow {
 };
 constexpr PageRow kPages[] = {
     {"faults", HelpPage::kFaults,
-     "Options for fault injection. The basic ones are in `gyre help options`: --nemesis, --faults "
-     "and --p-loss."},
+     "More options (`gyre help options` has --faults and --p-loss):"},
     {"limits", HelpPage::kLimits, "Limits of nodes and runs. A run reports each limit that it reaches."},
     {"reports", HelpPage::kReports, "Options for extra output during a run, and for extra files."},
     {"sweeps", HelpPage::kSweeps,
@@ -37,12 +39,45 @@ struct CommandGroup {
   const char* names;
 };
 // `gyre zoo` is left out: it tests gyre itself.
-constexpr CommandGroup kGroups[] = {
-    {"Find bugs", "run test sweep check"},
-    {"Understand a failure", "explain shrink bisect replay debug serve journal diff plot"},
-    {"Keep results", "save pack merge"},
-    {"Other", "new images doc doctor completion version help"},
+constexpr CommandGroup kMainGroups[] = {
+    {"Find a bug, and prove its fix", "new sweep run replay test"},
+    {"Understand a failure", "explain shrink bisect debug serve"},
 };
+constexpr CommandGroup kOtherGroups[] = {
+    {"Look into a run or a history", "journal diff plot check"},
+    {"Keep results", "save pack merge"},
+    {"Other", "images doc doctor completion version help"},
+};
+
+constexpr std::pair<std::string_view, const char*> kFaultEffects[] = {
+    {nemesis_name::kChildProcess, "Kills or pauses one process below a node's main program"},
+    {nemesis_name::kClock, "Makes clocks jump or drift"},
+    {nemesis_name::kDisk, "Makes a disk full or slow, fails its calls, or flips a bit"},
+    {nemesis_name::kHangUp, "Closes a client's connection in the middle of a request"},
+    {nemesis_name::kKill, "Kills nodes with SIGKILL, and restarts them with their files"},
+    {nemesis_name::kLag, "Delays the messages of some nodes by up to 5 s"},
+    {nemesis_name::kMember, "Asks a node to leave the cluster and to join it again"},
+    {nemesis_name::kPartition, "Drops the messages between some nodes"},
+    {nemesis_name::kPause, "Freezes nodes, like SIGSTOP"},
+    {nemesis_name::kPower, "Cuts the power, which loses writes that were not synced"},
+    {"reassign", "Restarts nodes at the old addresses of other nodes"},
+    {"replace", "Restarts nodes at new addresses"},
+    {nemesis_name::kReset, "Resets the TCP connections of some nodes"},
+    {nemesis_name::kRestart, "Stops nodes gracefully, and starts them again"},
+    {nemesis_name::kSlow, "Makes nodes 10 to 100 times slower"},
+    {"upgrade", "Switches nodes to the new version, one at a time"},
+};
+
+std::string KindsOfFaults() {
+  CHECK(std::size(kFaultEffects) == Nemeses().size());
+  std::string standard;
+  std::string others;
+  for (const auto& [name, effect] : kFaultEffects) {
+    (NemesisOf(name).is_standard ? standard : others) += absl::StrFormat("  %-13s  %s\n", ToAbsl(name), effect);
+  }
+  return Concat("--nemesis standard injects the faults that any correct system should survive without an operator:\n\n",
+                standard, "\nAdd others by name, as in --nemesis standard,power:\n\n", others, "\n");
+}
 
 constexpr char kTestFileHelp[] = R"(gyre.toml in the current directory defines named tests. Its keys are the names
 of options.
@@ -132,17 +167,9 @@ std::string RunOptionsPage() {
                 "built-in workload.\n");
 }
 
-std::string Overview() {
-  std::string text = R"(gyre runs unmodified programs in a deterministic simulation, injects faults, and
-replays any failure from its seed.
-
-Start with what you have:
-  a flaky test      gyre run -- pytest tests/
-  a compose file    gyre test --compose compose.yaml --nemesis partition,kill
-  a service         gyre new python workload && gyre sweep
-  a Maelstrom node  gyre test -w echo --bin ./node
-)";
-  for (const CommandGroup& group : kGroups) {
+std::string ListOfCommands(absl::Span<const CommandGroup> groups) {
+  std::string text;
+  for (const CommandGroup& group : groups) {
     text += Concat("\n", group.heading, ":\n");
     for (const absl::string_view name : absl::StrSplit(group.names, ' ')) {
       for (const AnyCommand* command : Commands()) {
@@ -151,8 +178,22 @@ Start with what you have:
       }
     }
   }
-  return Concat(text,
-                "\nMore help:\n  gyre COMMAND --help\n"
+  return text;
+}
+
+std::string Overview() {
+  const std::string text = R"(gyre runs unmodified programs in a deterministic simulation, injects faults, and
+replays any failure from its seed.
+
+Start with what you have:
+  a service         gyre new python workload && gyre sweep
+  a compose file    gyre new && gyre sweep
+  a flaky test      gyre run -- pytest tests/
+  a Maelstrom node  gyre test -w echo --bin ./node
+)";
+  return Concat(text, ListOfCommands(kMainGroups),
+                "\nMore help:\n  gyre help commands    all commands, such as save, pack, check and doctor\n"
+                "  gyre COMMAND --help\n"
                 "  gyre help options|faults|limits|reports|servers|sweeps|gyre.toml\n\n",
                 "Exit statuses:\n", Hanging("  ", kExitStatuses), "\n");
 }
@@ -161,7 +202,7 @@ ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
   const std::string topic = line.positional.empty() ? "help" : line.positional[0];
   for (const PageRow& row : kPages) {
     if (topic != row.name) continue;
-    console.Print(Concat(row.about, "\n\n", OptionsOf(row.page)));
+    console.Print(Concat(row.page == HelpPage::kFaults ? KindsOfFaults() : "", row.about, "\n\n", OptionsOf(row.page)));
     return ExitStatus::kValid;
   }
   for (const auto& [name, text] : {std::pair("gyre.toml", kTestFileHelp), std::pair("servers", kServersHelp)}) {
@@ -171,6 +212,10 @@ ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
   }
   if (topic == "options") {
     console.Print(RunOptionsPage());
+    return ExitStatus::kValid;
+  }
+  if (topic == "commands") {
+    console.Print(ListOfCommands(kMainGroups).substr(1) + ListOfCommands(kOtherGroups));
     return ExitStatus::kValid;
   }
   if (topic == "man") {
@@ -186,8 +231,9 @@ const Subcommand<NoOptions> kHelp(
     {.name = "help",
      .words = "[COMMAND|TOPIC]",
      .summary = "List the commands, or describe one",
-     .about = "Lists the commands, or describes one command or topic. The topics are options, faults, limits, reports, "
-              "servers, sweeps and gyre.toml. `gyre help man` prints everything as a man page.",
+     .about =
+         "Lists the commands, or describes one command or topic. The topics are commands, options, faults, limits, "
+         "reports, servers, sweeps and gyre.toml. `gyre help man` prints everything as a man page.",
      .example = "gyre help sweep\ngyre help man | man -l -",
      .most = 1,
      .question = "gyre help takes one command or topic, or no argument."},

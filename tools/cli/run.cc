@@ -1,5 +1,6 @@
 // `gyre run`: a user's command under one seed after another, until it fails.
 #include "tools/run/run.h"
+#include "tools/base/plural.h"
 
 #include <unistd.h>
 
@@ -246,7 +247,7 @@ class CommandRuns {
     trials.describe = Describe;
     trials.lines = &lines_;
     const auto is_last = [&, done = 0](const RunSummary& run) mutable {
-      progress.Show(absl::StrFormat("%d seeds, %.0f s", ++done, seconds()));
+      progress.Show(absl::StrFormat("%s, %.0f s", Counted(++done, "seed"), seconds()));
       return (!options_.keep_going && !suite_.Accepts(run)) ||
              Clock::now() - start_ >= std::chrono::nanoseconds(options_.search.time_budget.ns());
     };
@@ -278,8 +279,7 @@ class CommandRuns {
     const bool is_cut = suite_.seeds() < planned_seeds_ && !Interrupted();
     const uint64_t passed = suite_.passed();
     const uint64_t ignored = suite_.seeds() - passed;
-    console_.Print(absl::StrFormat("%d %s passed%s (%.1f s), with thread pauses of up to %s.\n", passed,
-                                   passed == 1 ? "seed" : "seeds",
+    console_.Print(absl::StrFormat("%s passed%s (%.1f s), with thread pauses of up to %s.\n", Counted(passed, "seed"),
                                    ignored == 0 ? "" : Concat(", and ", ignored, " had only ignored failures"),
                                    seconds(), LengthInWords(config_.late)));
     console_.Print(UnpausedWarning(report_.unpaused()));
@@ -295,8 +295,8 @@ class CommandRuns {
   }
 
   ExitStatus ListFailures() {
-    console_.Print(absl::StrFormat("Ran %d %s (%.1f s). These tests failed:\n", suite_.seeds(),
-                                   suite_.seeds() == 1 ? "seed" : "seeds", seconds()));
+    console_.Print(
+        absl::StrFormat("Ran %s (%.1f s). These tests failed:\n", Counted(suite_.seeds(), "seed"), seconds()));
     std::fflush(console_.out);
     for (SuiteReport::Test& test : suite_.tests()) {
       if (test.is_ignored) continue;
@@ -458,7 +458,8 @@ const Subcommand<RunCommandOptions> kRunUserCommand(
                 "gyre run -- pytest -x tests/test_pool.py\n"
                 "gyre run --docker -- npm test",
      .takes_command = true,
-     .checks_words = false},
+     .checks_words = false,
+     .main_options = "seeds seed time-budget keep-going ignore docker late json"},
     RunUserCommand);
 
 }  // namespace

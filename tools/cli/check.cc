@@ -8,6 +8,7 @@
 #include "sim/history/edn.h"
 #include "sim/history/edn_json.h"
 #include "sim/history/labelled.h"
+#include "tools/base/plural.h"
 #include "tools/cli/check_judgement.h"
 #include "tools/cli/command.h"
 #include "tools/explain/words/anomaly.h"
@@ -289,7 +290,7 @@ ExitStatus ExitStatusOf(const CheckCounts& counts, bool whole, bool expect) {
 
 std::string Totals(const CheckCounts& counts, bool expect) {
   const size_t all = counts.valid + counts.invalid + counts.unknown;
-  std::string text = Concat("\n", all, all == 1 ? " history: " : " histories: ", counts.valid, " valid, ",
+  std::string text = Concat("\n", Counted(all, "history", "histories"), ": ", counts.valid, " valid, ",
                             counts.invalid, " invalid, ", counts.unknown, " unknown.");
   if (counts.unread > 0) text += Concat(" ", counts.unread, " of them could not be read.");
   if (expect) {

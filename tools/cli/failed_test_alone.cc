@@ -15,6 +15,7 @@
 #include "sim/test_output/single_test.h"
 #include "sim/test_output/test_failure.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/plural.h"
 #include "tools/base/progress.h"
 #include "tools/explain/search_text.h"
 #include "tools/resolve/run_options.h"
@@ -125,7 +126,9 @@ class TestAloneSearch {
   std::optional<RunConfig> FindFailingSeed(const RunConfig& alone, const std::string& test) const {
     StatusLine progress(console_);
     Trials trials(WithTime(2).search);
-    trials.progress = [&] { progress.ShowOrLog(Concat("Running only the failed test: ", trials.runs(), " seeds")); };
+    trials.progress = [&] {
+      progress.ShowOrLog(Concat("Running only the failed test: ", Counted(trials.runs(), "seed")));
+    };
     PauseAimer aimer(alone);
     const FailureGate gate = {.test = test};
     const auto fails = [&](const RunSummary& run) { return gate.IsIn(run); };

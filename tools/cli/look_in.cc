@@ -19,6 +19,7 @@
 #include "sim/base/file.h"
 #include "sim/host/host.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/plural.h"
 
 namespace gyre {
 namespace {
@@ -102,8 +103,8 @@ std::string DescribeStoppedNodes(const std::vector<StandingProcess>& processes) 
     }
     // A node has its own mounts, so gdb finds its program and libraries only through /proc.
     text += Concat("  ", ProcessName(process), "\n    ", process.node, "  process ", process.node_pid, ", ",
-                   process.threads, process.threads == 1 ? " thread" : " threads", ":  gdb -iex 'set sysroot ", proc,
-                   "/root' ", proc, "/exe -p ", process.pid, "\n");
+                   Counted(process.threads, "thread"), ":  gdb -iex 'set sysroot ", proc, "/root' ", proc, "/exe -p ",
+                   process.pid, "\n");
   }
   return text;
 }

@@ -8,6 +8,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tools/base/plural.h"
 #include "tools/cli/command.h"
 #include "tools/search/sweep/db.h"
 
@@ -57,8 +58,8 @@ class Merger {
     }
     failure.Update(writing_);
     if (!failure.ok()) return Refuse(failure, console_);
-    console_.Print(
-        absl::StrFormat("%d seeds, %d new, %d duplicates\n", known_.size(), known_.size() - before, again_));
+    console_.Print(absl::StrFormat("%s, %d new, %s\n", Counted(known_.size(), "seed"), known_.size() - before,
+                                   Counted(again_, "duplicate")));
     return different_ ? ExitStatus::kNotReproduced : ExitStatus::kValid;
   }
 

@@ -5,6 +5,7 @@
 
 #include "sim/base/concat.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/saved_test.h"
@@ -69,7 +70,8 @@ ReplayVerdict ReplayJudge::Judge(const Recorded& recorded, const RunConfig& conf
   if (!Searches(replay, outcome)) return {alone};
   StatusLine progress(console_);
   const auto show = [&](uint64_t runs) {
-    progress.ShowOrLog(Concat("The replay lacks the saved failure. Trying variants and fresh seeds: ", runs, " runs"));
+    progress.ShowOrLog(
+        Concat("The replay lacks the saved failure. Trying variants and fresh seeds: ", Counted(runs, "run")));
   };
   const auto runs_of_test = [&](uint64_t count) { return RunsOfTest(config, options_.stack, count); };
   const VariantSearch search = SearchVariants(

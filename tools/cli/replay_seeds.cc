@@ -10,6 +10,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/replay_judge.h"
 #include "tools/cli/saved_test.h"
@@ -197,7 +198,7 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
     if (count > 0) parts.push_back(Concat(count, " ", row.what));
   }
   std::string text =
-      Concat("\n", outcomes.size(), outcomes.size() == 1 ? " seed: " : " seeds: ", absl::StrJoin(parts, ", "), "\n");
+      Concat("\n", Counted(outcomes.size(), "seed"), ": ", absl::StrJoin(parts, ", "), "\n");
   if (std::any_of(outcomes.begin(), outcomes.end(), [](const auto& each) { return each.second.fixed; })) {
     text += kFixedSeedHint;
   }

@@ -8,6 +8,7 @@
 
 #include "sim/base/concat.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/plural.h"
 #include "tools/base/progress.h"
 #include "tools/cli/stored_run.h"
 #include "tools/run/cores.h"
@@ -110,7 +111,7 @@ absl::StatusOr<Scenario> MakeScenario(const RunConfig& config, const RunSummary&
   Trials trials(pool, Trials::Clock::now() + std::chrono::ceil<Trials::Clock::duration>(budget));
   trials.progress = [&] {
     progress.ShowOrLog(Concat("Measuring how often variants fail, for up to ", static_cast<int64_t>(budget.count()),
-                              " s: ", trials.runs(), " runs"));
+                              " s: ", Counted(trials.runs(), "run")));
   };
   if (!best->fails) best = FindFailingVariant(scripted, saved, variants, &trials);
   if (!best.ok() || !best->fails) return best.ok() ? absl::AbortedError("") : best.status();

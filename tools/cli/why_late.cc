@@ -6,6 +6,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/stored_run.h"
@@ -68,9 +69,9 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
   Shrinker shrinker(config, &trials);
   trials.progress = [&] {
     const size_t pauses = shrinker.size().pauses;
-    progress.ShowOrLog(Concat("Looking for the pause that triggers the failure: ",
-                              pauses == 0 ? "" : Concat(pauses, pauses == 1 ? " pause; " : " pauses; "), trials.runs(),
-                              " runs"));
+    progress.ShowOrLog(Concat(
+        "Looking for the pause that triggers the failure: ", pauses == 0 ? "" : Concat(Counted(pauses, "pause"), "; "),
+        Counted(trials.runs(), "run")));
   };
   absl::StatusOr<FoundPauses> found = FindPauses(&shrinker, &trials, request.others_pass, request.test);
   progress.Clear();

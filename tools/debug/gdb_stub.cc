@@ -12,6 +12,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/hex.h"
 #include "tools/base/console.h"
+#include "tools/base/xml.h"
 #include "tools/debug/thread_locals.h"
 
 namespace gyre::debug {
@@ -38,10 +39,6 @@ std::array<uint64_t, 3> NumbersIn(std::string_view text) {
     text.remove_prefix(std::min(text.find(','), text.size() - 1) + 1);
   }
   return numbers;
-}
-
-std::string XmlText(const std::string& text) {
-  return absl::StrReplaceAll(EscapeForTerminal(text), {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"}});
 }
 
 // gdb has its own numbers for a few signals.

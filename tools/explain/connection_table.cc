@@ -6,6 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
 #include "tools/base/time_words.h"
 #include "tools/explain/journal_text.h"
 #include "tools/trace/connections.h"
@@ -41,7 +42,7 @@ constexpr std::array<bool, kTableColumns> kIsNumber = {true, true, false, false,
 ConnectionRow RowOf(const Roster& roster, const TraceConnection& connection) {
   std::string end = EndOfConnection(roster, connection);
   if (!connection.is_tcp()) {
-    end = Concat(connection.datagrams, connection.datagrams == 1 ? " datagram" : " datagrams");
+    end = Counted(connection.datagrams, "datagram");
     if (connection.lost > 0) end += Concat(", ", connection.lost, " lost");
   }
   return {TimeInList(connection.began),

@@ -8,27 +8,21 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/store/store.h"
 
 namespace gyre {
-namespace {
-
-std::string Quantity(size_t number, std::string_view noun, std::string_view plural_suffix = "s") {
-  return Concat(number, " ", noun, number == 1 ? "" : plural_suffix);
-}
-
-}  // namespace
 
 std::string ToString(const RunSize& size) {
-  std::string text = Concat(Quantity(size.operations, "operation"), ", ", Quantity(size.faults, "fault"), ", ",
-                            Quantity(size.nodes, "node"));
-  if (size.losses > 0) text += Concat(", ", Quantity(size.losses, "message"), " lost");
-  if (size.duplicates > 0) text += Concat(", ", Quantity(size.duplicates, "duplicate"));
-  if (size.delays > 0) text += Concat(", ", Quantity(size.delays, "delay"));
-  if (size.switches > 0) text += Concat(", ", Quantity(size.switches, "thread switch", "es"));
-  if (size.pauses > 0) text += Concat(", ", Quantity(size.pauses, "pause"));
-  return Concat(text, ", ", FormatDuration(size.time, Seconds(1)), " s");
+  std::string text = Concat(Counted(size.operations, "operation"), ", ", Counted(size.faults, "fault"), ", ",
+                            Counted(size.nodes, "node"));
+  if (size.losses > 0) text += Concat(", ", Counted(size.losses, "message"), " lost");
+  if (size.duplicates > 0) text += Concat(", ", Counted(size.duplicates, "duplicate"));
+  if (size.delays > 0) text += Concat(", ", Counted(size.delays, "delay"));
+  if (size.switches > 0) text += Concat(", ", Counted(size.switches, "thread switch", "thread switches"));
+  if (size.pauses > 0) text += Concat(", ", Counted(size.pauses, "pause"));
+  return Concat(text, ", ", FormatDuration(Milliseconds((size.time.ns() + 999'999) / 1'000'000), Seconds(1)), " s");
 }
 
 std::string ChangesOfSize(const RunSize& before, const RunSize& after) {

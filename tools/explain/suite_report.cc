@@ -8,6 +8,8 @@
 #include "sim/base/concat.h"
 #include "sim/test_output/runner_commands.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
+#include "tools/base/xml.h"
 
 namespace gyre {
 namespace {
@@ -17,15 +19,6 @@ std::string LabelOf(const SuiteReport::Test& test) {
   if (!test.name.empty()) return test.name;
   if (test.first.failure.anomaly != "command-failed") return test.first.failure.anomaly;
   return test.first.failed_tests.names.empty() ? "(unnamed failure)" : "(incomplete test run)";
-}
-
-std::string EscapedForXml(std::string_view text) {
-  return absl::StrReplaceAll(EscapeLines(text), {{"&", "&amp;"},
-                                                 {"<", "&lt;"},
-                                                 {">", "&gt;"},
-                                                 {"\"", "&quot;"},
-                                                 {"\xef\xbf\xbe", "\\ufffe"},
-                                                 {"\xef\xbf\xbf", "\\uffff"}});
 }
 
 }  // namespace
@@ -111,14 +104,14 @@ std::string SuiteReport::IgnoredText() const {
   std::string text;
   for (const Test& test : tests_) {
     if (!test.is_ignored) continue;
-    text +=
-        Concat("Ignored: ", EscapeForTerminal(test.name), " failed in ", test.failures, " of ", seeds_, " seeds.\n");
+    text += Concat("Ignored: ", EscapeForTerminal(test.name), " failed in ", test.failures, " of ",
+                   Counted(seeds_, "seed"), ".\n");
   }
   return text;
 }
 
 std::string SuiteReport::JUnit(const std::string& command) const {
-  const std::string suite = EscapedForXml(command);
+  const std::string suite = XmlText(command);
   const auto failures = std::count_if(tests_.begin(), tests_.end(), [](const Test& test) { return !test.is_ignored; });
   std::string xml = absl::StrFormat(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"gyre %s\" tests=\"%d\" failures=\"%d\">\n", suite,
@@ -127,10 +120,10 @@ std::string SuiteReport::JUnit(const std::string& command) const {
   for (const Test& test : tests_) {
     const std::string result = test.is_ignored ? "<skipped message=\"ignored\"/>"
                                                : absl::StrFormat(R"(<failure type="%s" message="%s">%s</failure>)",
-                                                                 EscapedForXml(test.first.failure.anomaly),
-                                                                 EscapedForXml(test.why), EscapedForXml(test.command));
+                                                                 XmlText(test.first.failure.anomaly), XmlText(test.why),
+                                                                 XmlText(test.command));
     absl::StrAppendFormat(&xml, "  <testcase classname=\"gyre.%s\" name=\"%s\">\n    %s\n  </testcase>\n", suite,
-                          EscapedForXml(LabelOf(test)), result);
+                          XmlText(LabelOf(test)), result);
   }
   return xml + "</testsuite>\n";
 }

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
 #include "tools/run/fault_schedule.h"
 
 namespace gyre {
@@ -87,7 +88,7 @@ std::string SweepCoverage::Text() const {
   if (pairs_.empty() && faults_.empty()) return "";
   std::string text;
   if (seeds_ > kLastSeeds) {
-    text = Concat(pairs_.size(), pairs_.size() == 1 ? " order" : " orders", " of messages (", NewPairs(),
+    text = Concat(Counted(pairs_.size(), "order"), " of messages (", NewPairs(),
                   " new in the last ", kLastSeeds, " seeds)");
   }
   const char* const comma = text.empty() ? "" : ", ";

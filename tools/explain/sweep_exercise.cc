@@ -10,6 +10,7 @@
 #include "sim/faults/fault_names.h"
 #include "sim/faults/long_outage.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
 
 namespace gyre {
 namespace {
@@ -22,7 +23,7 @@ constexpr Duration kLongWait = Seconds(30);
 // A few seeds are a trial of the setup, and say nothing about the options.
 constexpr uint64_t kMinSeedsToWarn = 4;
 
-std::string Seeds(uint64_t count) { return Concat(count, count == 1 ? " seed" : " seeds"); }
+std::string Seeds(uint64_t count) { return Counted(count, "seed"); }
 
 std::string NameCell(const std::string& name) { return Shortened(EscapeForTerminal(name), kNameColumns); }
 

@@ -9,6 +9,8 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
+#include "tools/base/xml.h"
 #include "tools/explain/command_hints.h"
 
 namespace gyre {
@@ -32,12 +34,6 @@ const char* Word(ExitStatus status) {
     if (each.status == status) return each.word;
   }
   return "interrupted";
-}
-
-std::string Xml(std::string_view text) {
-  // XML 1.0 does not allow U+FFFE and U+FFFF, not even as character references.
-  return absl::StrReplaceAll(EscapeLines(text), {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"},
-                                                 {"\xef\xbf\xbe", "\\ufffe"}, {"\xef\xbf\xbf", "\\uffff"}});
 }
 
 // As GitHub reads the data of a workflow command; a property's value has ':' and ',' escaped too.
@@ -122,7 +118,7 @@ std::string SweepReport::Summary() const {
     if (found != by_status_.end()) parts.push_back(Concat(found->second, " ", each.word));
   }
   std::string out = Concat(
-      "\n", count_, count_ == 1 ? " seed: " : " seeds: ", parts.empty() ? "none finished" : absl::StrJoin(parts, ", "),
+      "\n", Counted(count_, "seed"), ": ", parts.empty() ? "none finished" : absl::StrJoin(parts, ", "),
       "; ", doublechecked_, " rerun to check determinism\n");
   if (definite_failures() == 0) out += UnpausedWarning(unpaused_);
   if (const std::string covered = coverage_.Text(); !covered.empty()) out += Concat(covered, "\n");
@@ -144,8 +140,8 @@ std::string SweepReport::Summary() const {
   }
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
     for (const auto& [name, group] : *groups) {
-      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for example seed %s%s: %s\n    %s\n", ShortName(name),
-                            since, group.count, group.count == 1 ? "seed" : "seeds", ToString(group.first_seed),
+      absl::StrAppendFormat(&out, "\n  %s%s, %s, for example seed %s%s: %s\n    %s\n", ShortName(name),
+                            since, Counted(group.count, "seed"), ToString(group.first_seed),
                             With(group.drawn), TextAfter(name, group.text), group.replay);
     }
   }
@@ -171,24 +167,25 @@ std::string SweepReport::JUnit(const std::string& workload, bool is_redacted) co
   std::sort(cases.begin(), cases.end(), [](const Case& a, const Case& b) { return a.seed.number < b.seed.number; });
   std::string out = absl::StrFormat(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"gyre %s\" tests=\"%d\" failures=\"%d\">\n",
-      Xml(workload), count_, failures_);
+      XmlText(workload), count_, failures_);
   for (Case& each : cases) {
     if (is_redacted) {
       each.group = each.text = each.redacted;
       each.command = Concat("--seed ", ToString(each.seed));  // the whole command has environment variables
     }
-    absl::StrAppendFormat(&out, "  <testcase classname=\"gyre.%s\" name=\"seed %s\" time=\"%.3f\"", Xml(workload),
+    absl::StrAppendFormat(&out, "  <testcase classname=\"gyre.%s\" name=\"seed %s\" time=\"%.3f\"", XmlText(workload),
                           ToString(each.seed), each.wall_seconds);
     if (each.status == ExitStatus::kValid) {
       out += Concat("/>\n");
       continue;
     }
     if (!each.is_new) {
-      absl::StrAppendFormat(&out, ">\n    <skipped message=\"fails as before: %s\"/>\n  </testcase>\n", Xml(each.text));
+      absl::StrAppendFormat(&out, ">\n    <skipped message=\"fails as before: %s\"/>\n  </testcase>\n",
+                            XmlText(each.text));
       continue;
     }
     absl::StrAppendFormat(&out, ">\n    <failure type=\"%s\" message=\"%s\">%s</failure>\n  </testcase>\n",
-                          Xml(each.group), Xml(each.text), Xml(each.command));
+                          XmlText(each.group), XmlText(each.text), XmlText(each.command));
   }
   return out + "</testsuite>\n";
 }

@@ -5,13 +5,12 @@
 
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/resolve/run_options.h"
 
 namespace gyre {
 namespace {
-
-std::string WithPlural(uint64_t count, const char* noun) { return Concat(count, " ", noun, count == 1 ? "" : "s"); }
 
 std::string NameOf(const SavedFailure& saved) { return EscapeForTerminal(NameOf(saved.identity)); }
 
@@ -47,7 +46,7 @@ std::string DescribeMissedPauses(const MissedPauses& missed) {
   }
   const uint64_t unnamed = missed.others + missed.at_lines.size() - shown;
   if (unnamed == 0) return text;
-  return Concat(text, "The replay did not reach ", WithPlural(unnamed, shown == 0 ? "saved pause" : "more saved pause"),
+  return Concat(text, "The replay did not reach ", Counted(unnamed, shown == 0 ? "saved pause" : "more saved pause"),
                 ".\n");
 }
 
@@ -68,11 +67,11 @@ std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved) {
                   search.wait > Duration() && !search.has_original ? waits : "");
   }
   if (search.tried + search.pauses.runs == 0 && !search.has_original) return "No variant was tried.";
-  std::string text = Concat("The saved failure is not in ", WithPlural(search.tried, "variant"));
+  std::string text = Concat("The saved failure is not in ", Counted(search.tried, "variant"));
   if (saved.variants > 0)
     text += Concat(" (", saved.failing.size(), " of ", saved.variants, " failed before the change)");
-  if (search.pauses.runs > 0) text += Concat(", ", WithPlural(search.pauses.runs, "run"), " with moved pauses");
-  if (search.fresh > 0) text += Concat(", ", WithPlural(search.fresh, "fresh seed"));
+  if (search.pauses.runs > 0) text += Concat(", ", Counted(search.pauses.runs, "run"), " with moved pauses");
+  if (search.fresh > 0) text += Concat(", ", Counted(search.fresh, "fresh seed"));
   if (search.has_original) text += " or the run before shrinking";
   if (!search.different.has_value()) return text + ".";
   return Concat(text, ". But ", search.different->name,
@@ -90,7 +89,7 @@ std::string EvidenceOf(const VariantSearch& search, const RunConfig& config) {
 
 std::string DescribeCalibration(const SavedFailure& saved) {
   if (saved.variants == 0) return "";
-  return Concat(saved.failing.size(), " of ", WithPlural(saved.variants, "variant"), " fail too.\n");
+  return Concat(saved.failing.size(), " of ", Counted(saved.variants, "variant"), " fail too.\n");
 }
 
 Json ToJson(const VariantSearch& search, const SavedFailure& saved, const RunConfig& config, const std::string& store) {

@@ -5,6 +5,7 @@
 #include "sim/host/tracee/pause_points.h"
 #include "sim/net/hang_ups.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
 #include "tools/explain/story/evidence.h"
 
 namespace gyre {
@@ -85,8 +86,8 @@ std::string InWords(const Flip& flip) {
     return Concat(text, "The two runs differ only in this decision.",
                   flip.cut_short ? " Both stop soon after the failure." : "", "\n");
   }
-  return Concat(text, "The two runs differ only in this decision. Both are ", flip.away,
-                flip.away == 1 ? " decision" : " decisions", " away from the original run.\n");
+  return Concat(text, "The two runs differ only in this decision. Both are ", Counted(flip.away, "decision"),
+                " away from the original run.\n");
 }
 
 std::string_view InWords(NoFlip reason) {

@@ -12,6 +12,7 @@
 #include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
 #include "tools/explain/story/machine_words.h"
 #include "tools/explain/story/race_table.h"
 #include "tools/explain/words/layout.h"
@@ -150,7 +151,7 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
   if (pauses.size() > kMaxDetailedPauses) {
     clauses = {Concat("threads are paused ", pauses.size(), " times, for ", LengthInWords(Duration(sum)), " in total")};
   }
-  if (others > 0) clauses.push_back(Concat("threads are reordered in ", others, others == 1 ? " place" : " places"));
+  if (others > 0) clauses.push_back(Concat("threads are reordered in ", Counted(others, "place")));
   for (size_t i = 0; i < std::min(disturbances, kMaxDetailedPauses); ++i) {
     clauses.push_back(DisturbanceInWords(cause.disturbances[i]));
   }
@@ -221,8 +222,8 @@ std::string PauseSentence(const PauseCause& cause) {
              "clock, "
              "and the test passes when it takes its real time. Leave this test out, or name it with --ignore.";
     case PauseCause::Kind::kAlways:
-      return Concat("The test always fails, regardless of timing and randomness (", cause.seeds,
-                    cause.seeds == 1 ? " seed" : " seeds", " tried, also without pauses).");
+      return Concat("The test always fails, regardless of timing and randomness (", Counted(cause.seeds, "seed"),
+                    " tried, also without pauses).");
   }
   return "";
 }

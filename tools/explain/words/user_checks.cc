@@ -1,6 +1,7 @@
 // Violations of the model and the invariants of a user's workload program, in the terms of that program.
 #include "checkers/user_call.h"
 #include "sim/base/concat.h"
+#include "tools/base/plural.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/sentence.h"
 
@@ -37,8 +38,7 @@ void AddModelPath(Facts& facts, AnomalyWords* words) {
   if (has_state) words->how = Concat(" The model's state is ", Alternatives(facts, "states"), ".");
   const int64_t earlier = facts.Number("earlier");
   words->drawing = "\nThe longest order of the operations that the model accepts:";
-  if (earlier > 0)
-    words->drawing += Concat("\n  (", earlier, earlier == 1 ? " earlier operation)" : " earlier operations)");
+  if (earlier > 0) words->drawing += Concat("\n  (", Counted(earlier, "earlier operation"), ")");
   if (facts.List("path").empty()) words->drawing += "\n  (no operation)";
   for (size_t i = 0; i < facts.List("path").size(); ++i) {
     words->drawing += Concat(CallLine(facts, facts.Operation(Concat("path.", i, ".op"))),

@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
 
 namespace gyre {
 
@@ -58,7 +59,7 @@ std::string ChangedSeeds::Summary() const {
   if (rows_.empty()) return "";
   std::string text = "\nCompared with the old program:\n";
   for (const auto& [change, row] : rows_) {
-    absl::StrAppendFormat(&text, "  %-17s  %d %s", NameOf(change), row.count, row.count == 1 ? "seed" : "seeds");
+    absl::StrAppendFormat(&text, "  %-17s  %s", NameOf(change), Counted(row.count, "seed"));
     if (change != SeedChange::kStaysValid) {
       const auto spell = [&](std::string* out, uint64_t seed) { *out += ToString(Seed{seed, is_varied_}); };
       text +=

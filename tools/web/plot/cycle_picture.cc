@@ -9,6 +9,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tools/base/plural.h"
 #include "tools/explain/words/outcome.h"
 #include "tools/web/plot/svg.h"
 
@@ -151,7 +152,7 @@ class Picture {
     for (const Edge& edge : edges_) arrows += Drawn(edge, &boxes, &width);
     const size_t others = boxes_.size() - edges_.size();
     const std::string count =
-        Concat("a cycle of ", edges_.size(), edges_.size() == 1 ? " transaction" : " transactions",
+        Concat("a cycle of ", Counted(edges_.size(), "transaction"),
                others == 0 ? "" : Concat(", and ", others, " that imply its edges"), "; time goes down");
     width = std::max({width, 2 * kMargin + Width(count), 2 * kMargin + Width(kind_) * 3 / 2});
     return Concat("<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"", width, "\" height=\"", bottom_,

@@ -10,6 +10,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/json.h"
 #include "sim/history/packet_text.h"
+#include "tools/base/plural.h"
 #include "tools/trace/trace.h"
 #include "tools/web/plot/svg.h"
 
@@ -261,7 +262,7 @@ class Diagram {
   void DrawFold(Svg& svg, const Fold& fold, double width) const {
     svg.Line("fold", kLeft, Y(fold.row), width, Y(fold.row));
     svg.Text("dim", kLeft + 4, Y(fold.row) - 3,
-             Concat(fold.packets, fold.packets == 1 ? " packet" : " packets", " similar to earlier ones",
+             Concat(Counted(fold.packets, "packet"), " similar to earlier ones",
                     fold.lost == 0 ? "" : Concat(", ", fold.lost, " of them lost")));
   }
 

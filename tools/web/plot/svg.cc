@@ -23,7 +23,6 @@ constexpr std::string_view kStyle =
     ".axis { stroke: var(--strong); } .grid { stroke: var(--line); }\n"
     ".fault { fill: var(--fault); fill-opacity: 0.13; } .faultname { fill: var(--fault); font-size: 11px; }\n";
 
-constexpr std::string_view kReplacement = "\xef\xbf\xbd";
 
 bool Continues(char byte) { return (static_cast<unsigned char>(byte) & 0xc0) == 0x80; }
 
@@ -48,25 +47,6 @@ std::string Cut(std::string_view text, size_t columns) {
   if (end == text.size()) return std::string(text);
   while (end > 0 && Continues(text[end - 1])) --end;
   return Concat(text.substr(0, end > 0 ? end - 1 : 0), "…");
-}
-
-std::string XmlText(std::string_view text) {
-  std::string out;
-  out.reserve(text.size());
-  while (!text.empty()) {
-    const size_t length = Utf8SequenceLength(text);
-    const unsigned char c = static_cast<unsigned char>(text[0]);
-    const std::string_view sequence = text.substr(0, std::max<size_t>(length, 1));
-    if (length == 0 || c < 0x20 || sequence == "\xef\xbf\xbe" || sequence == "\xef\xbf\xbf") out += kReplacement;
-    else if (c == '&') out += "&amp;";
-    else if (c == '<') out += "&lt;";
-    else if (c == '>') out += "&gt;";
-    else if (c == '"') out += "&quot;";
-    else if (c == '\'') out += "&#39;";
-    else out += sequence;
-    text.remove_prefix(sequence.size());
-  }
-  return out;
 }
 
 Svg::Svg(double width, double height, std::string_view title, std::string_view style) {

@@ -6,10 +6,9 @@
 #include <string>
 #include <string_view>
 
-namespace gyre {
+#include "tools/base/xml.h"
 
-// As XML has text and attributes: its own characters escaped, those that it has not, and what is not UTF-8, replaced.
-std::string XmlText(std::string_view text);
+namespace gyre {
 
 // Characters, not bytes. REQUIRES: UTF-8.
 size_t Columns(std::string_view text);

@@ -7,6 +7,7 @@
 #include "checkers/witness.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "tools/base/plural.h"
 #include "tools/web/plot/svg.h"
 
 namespace gyre {
@@ -241,7 +242,7 @@ class WitnessDrawing {
     for (size_t back = kMostOffsets / 2; back > 0 && at != seen.begin(); --back) --at;
     for (; at != seen.end() && rows.size() < kMostOffsets; ++at) {
       for (const auto& [text, who] : at->second) {
-        const std::string polled = Concat(who.second, who.second == 1 ? " time" : " times");
+        const std::string polled = Counted(who.second, "time");
         rows.push_back({Concat(at->first), Cut(text, kLabel), who.first.empty() ? "unknown" : who.first, polled,
                         text == about ? "  <- this one" : ""});
       }

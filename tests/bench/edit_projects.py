@@ -170,7 +170,7 @@ PROJECTS = [
         before("count.c", "static long count;", "static int unused(int n) {\n  return n + 1;\n}"),
         before("count.c", "  pthread_create(&first", '  puts("starting");'), Edit("count.c", "add", "deposit")],
         Edit("count.c", "count = seen + (long)amount", "__atomic_fetch_add(&count, (long)amount + 0 * seen, __ATOMIC_SEQ_CST)")),
-    command("lock-order", "tests/races/lock_order.c", "./test", [
+    command("lock-order", "tests/flaky/races/lock_order.c", "./test", [
         before("lock_order.c", "#include <pthread.h>", "#include <stdio.h>\n"), Edit("lock_order.c", "from", "source"),
         before("lock_order.c", "  pthread_mutex_lock(&from", "  if (from == to) return;"),
         before("lock_order.c", "  pthread_create(&a", "  move(&left, &right);"), Edit("lock_order.c", "money", "balance")],

@@ -71,7 +71,7 @@ def main() -> None:
     parser.add_argument("--trials", type=int, default=3, help="searches for each program (default: 3)")
     parser.add_argument("--half", choices=("tuning", "held-out"), help="every second program, in name order")
     args = parser.parse_args()
-    files = sorted(file.resolve() for file in args.folder.iterdir())
+    files = sorted(file.resolve() for file in args.folder.iterdir() if file.is_file())
     files = files[args.half == "held-out"::2] if args.half else files
     testers = [name if name == "native" else os.path.abspath(name) for name in args.testers]
     results: list[list[float | None]] = [[] for _ in testers]

@@ -72,7 +72,7 @@ FAILURES = [
             "cp $ROOT/tests/bench/failures/commands/sleep_race.py ."),
     Failure("wal-reset", "run --seed {seed} -- /usr/bin/python3 checkpoints.py",
             "cp $ROOT/tests/bench/sqlite/checkpoints.py ."),
-    Failure("lock-order", "run --seed {seed} -- ./test", "cc -g -O1 -pthread $ROOT/tests/races/lock_order.c -o test"),
+    Failure("lock-order", "run --seed {seed} -- ./test", "cc -g -O1 -pthread $ROOT/tests/flaky/races/lock_order.c -o test"),
     Failure("docker", "run --seed {seed} --docker -- /usr/bin/python3 -BS audit.py",
             "cp $ROOT/tests/bench/failures/commands/audit.py $ROOT/tests/docker/docker_api.py . && "
             "python3 -B $ROOT/tests/docker/server_images.py ../redis.tar redis:7 && $GYRE images add ../redis.tar"),

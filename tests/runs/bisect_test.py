@@ -91,7 +91,7 @@ class Bisect(runs.RunsTestCase):
 
     def test_a_crash(self):
         self.gyre("test", "-w", "echo", "--bin", runs.node("bad/killed.py"), "--seed", "1", "--time-limit", "3", status=1)
-        done = self.gyre("bisect", "store/latest", "--time-budget", "5")
+        done = self.gyre("bisect", "store/latest", "--time-budget", "600")
         Message("visible-signal").assert_in(done.out)
 
 

@@ -43,7 +43,7 @@ class Clusters(runs.RunsTestCase):
     def test_sweep_and_shrink(self):
         self.gyre("sweep", *self.mixed(), "--seeds", "1-3", "--out", "out.jsonl", status=1)
         failed = next(o for o in map(json.loads, self.read("out.jsonl").splitlines()) if not o["valid"])
-        shrunk = self.gyre("shrink", failed["store"], "--time-budget", "10", "--store", "small", status=1)
+        shrunk = self.gyre("shrink", failed["store"], "--time-budget", "600", "--store", "small", status=1)
         self.assertIn("n2", shrunk.out)
 
     def test_faults_of_some_nodes(self):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Line breakpoints: the races of tests/races, whole suites, line coverage, and programs that breakpoints could break."""
+"""Line breakpoints: the races of tests/flaky/races, whole suites, line coverage, and programs that breakpoints could break."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from pathlib import Path
 import runs
 from golden import Message
 
-RACES = Path(__file__).resolve().parents[1] / "races"
+RACES = Path(__file__).resolve().parents[1] / "flaky/races"
 OUTPUTS = RACES.parent / "sim/test_outputs"
 PYTHON = "/usr/bin/python3"
 DATE = ("--date", "2031-05-17")

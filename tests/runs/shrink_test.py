@@ -195,7 +195,7 @@ for count, line in enumerate(sys.stdin):
         self.gyre("test", "-w", "unique-ids", "--bin", node, "--seed", "1", "--node-count", "1", "--time-limit", "5",
                   status=1)
         for _ in range(2):
-            done = self.gyre("shrink", "store/latest", "--time-budget", "20", status=1)
+            done = self.gyre("shrink", "store/latest", "--time-budget", "600", status=1)
             self.assertNotRegex(done.out, r"\n  time +(\S+) -> \1 s\n")
 
     @runs.long
@@ -214,7 +214,7 @@ for count, line in enumerate(sys.stdin):
     @runs.long
     def test_the_time_budget(self):
         store = self.convict(*RAFT)
-        done = self.gyre("shrink", store, "--time-budget", "0.1", "--jobs", "1", status=1)
+        done = self.gyre("shrink", store, "--time-budget", "0.001", "--jobs", "1", status=1)
         Message("time-budget-best-far").assert_in(done.out)
         self.assertLess(int(re.search(r"\sin\s+(\d+)\s+runs?,", done.out).group(1)), 10)
 

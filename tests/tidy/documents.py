@@ -72,7 +72,8 @@ def check_links(files: Mapping[str, str]) -> Iterator[str]:
 
 def check_readme_length(files: Mapping[str, str]) -> Iterator[str]:
     for path, text in markdown_files(files):
-        if not path.endswith("/README.md") or path.startswith("docs/"):
+        # tests/README.md has a line for each of its directories.
+        if not path.endswith("/README.md") or path.startswith("docs/") or path == "tests/README.md":
             continue
         # Table borders and list markers are not words.
         words = sum(1 for word in text.split() if re.search(r"\w", word))

@@ -13,7 +13,7 @@ import tempfile
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
+ROOT = HERE.parents[2]
 GYRE = os.path.abspath(os.environ.get("GYRE", "build/gyre"))
 
 VALUE = {"text": "\"\\/\b\f\n\r\t\x01 é \U0001f600", "numbers": [0, -1, 2**53 - 1, 0.25, -1.5e-7], "more": [None, True, {}, []]}

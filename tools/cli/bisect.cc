@@ -126,13 +126,14 @@ class BisectRun {
     std::fflush(console_.out);
     if (needed == nullptr) return;
     const std::string directory = recorded.record.result.digest == bisector.digest() ? recorded.store : "";
-    const absl::StatusOr<std::optional<FailureWindow>> window =
+    absl::Status stored;
+    const std::optional<FailureWindow> window =
         ExamineFault({config, *needed, FailureGate::Of(bisector.failure()).AtAnyTime(), directory},
-                     line_.options.place.store, trials);
+                     line_.options.place.store, trials, &stored);
     progress_.Clear();
-    if (!window.ok()) return console_.Complain(window.status());
-    if (!window->has_value()) return;
-    window_ = InWords(**window);
+    if (!stored.ok()) console_.Complain(stored);
+    if (!window.has_value()) return;
+    window_ = InWords(*window);
     console_.PrintLines(Concat(
         Painted(Paint::kStrong, Hanging("Window: ", window_.AsString(), console_.columns), console_.colour), "\n\n"));
     std::fflush(console_.out);

@@ -98,6 +98,20 @@ std::vector<const RunStep*> StepsToRemove(const Steps& steps) {
   return chosen;
 }
 
+// The comparison of `gyre shrink` has more runs, so it is kept.
+absl::Status StoreFault(const NeededFault& needed, Instant watched, const Evidence& passing,
+                        const std::optional<FailureWindow>& window) {
+  absl::StatusOr<Experiments> experiments = ReadExperiments(needed.directory);
+  if (!experiments.ok() || experiments->without.empty()) {
+    if (absl::Status status = RecordStacks(needed.config, watched, needed.directory); !status.ok()) return status;
+    const std::string item = ItemInWords(NemesisOf(needed.removal.left_out).noun, needed.removal.at);
+    experiments = CompareStoredRun(needed.directory, {{&passing, needed.removal.at, item}});
+  }
+  if (!experiments.ok()) return experiments.status();
+  if (window.has_value()) experiments->window = window;
+  return StoreExperiments(needed.directory, *experiments);
+}
+
 }  // namespace
 
 absl::Status AddReportRuns(const Shrinker& shrinker, const std::string& directory, const std::string& store) {
@@ -125,8 +139,8 @@ absl::Status AddReportRuns(const Shrinker& shrinker, const std::string& director
   return experiments.ok() ? StoreExperiments(directory, *experiments) : experiments.status();
 }
 
-absl::StatusOr<std::optional<FailureWindow>> ExamineFault(const NeededFault& needed, const std::string& store,
-                                                          Trials* trials) {
+std::optional<FailureWindow> ExamineFault(const NeededFault& needed, const std::string& store, Trials* trials,
+                                          absl::Status* stored) {
   // A long run has more sends than gyre records stacks for.
   constexpr Duration kWatchedBefore = Seconds(5);
   const Change& removal = needed.removal;
@@ -149,16 +163,7 @@ absl::StatusOr<std::optional<FailureWindow>> ExamineFault(const NeededFault& nee
     if (bounds->after.has_value()) window->after = ProgramEventAt(start + *bounds->after, passing, span);
     if (bounds->before.has_value()) window->before = ProgramEventAt(start + *bounds->before, passing, span);
   }
-  if (needed.directory.empty()) return window;
-
-  absl::StatusOr<Experiments> experiments = ReadExperiments(needed.directory);
-  if (!experiments.ok() || experiments->without.empty()) {
-    if (absl::Status status = RecordStacks(needed.config, watched, needed.directory); !status.ok()) return status;
-    experiments = CompareStoredRun(needed.directory, {{&passing, removal.at, ItemInWords(nemesis.noun, removal.at)}});
-  }
-  if (!experiments.ok()) return experiments.status();
-  if (window.has_value()) experiments->window = window;
-  if (absl::Status status = StoreExperiments(needed.directory, *experiments); !status.ok()) return status;
+  if (!needed.directory.empty()) *stored = StoreFault(needed, watched, passing, window);
   return window;
 }
 

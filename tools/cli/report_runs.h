@@ -22,8 +22,9 @@ struct NeededFault {
   std::string directory;  // of the failing run; empty if it is not stored
 };
 
-// Finds the fault's window. A stored run gets the window, and the same files as from AddReportRuns.
-absl::StatusOr<std::optional<FailureWindow>> ExamineFault(const NeededFault& needed, const std::string& store,
-                                                          Trials* trials);
+// Finds the fault's window. A stored run gets the window, and the same files as from AddReportRuns. `stored` gets any
+// error of that.
+std::optional<FailureWindow> ExamineFault(const NeededFault& needed, const std::string& store, Trials* trials,
+                                          absl::Status* stored);
 
 }  // namespace gyre

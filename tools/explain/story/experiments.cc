@@ -52,16 +52,19 @@ std::string RoundedTime(int64_t ns) { return absl::StrFormat("%.3f s", static_ca
 std::string InWords(const FailureWindow& window) {
   const auto bound = [](const char* side, const std::optional<ProgramEvent>& event) {
     if (!event.has_value()) return std::string();
-    return Concat(side, event->text, " (", RoundedTime(event->time.ns()), event->source.empty() ? "" : ", sent at ",
+    return Concat(side, event->text, " (", RoundedTime(event->time.ns()), event->source.empty() ? "" : ", ",
                   event->source, ")");
   };
   const std::string after = bound("after ", window.after);
   const std::string before = bound("before ", window.before);
   if (after.empty() && before.empty()) {
-    return EscapeForTerminal(Concat("The run also fails if the ", window.fault, " comes much earlier or later."));
+    return EscapeForTerminal(Concat("The run failed with each time that gyre tried for the ", window.fault, "."));
   }
   return EscapeForTerminal(Concat("The run fails if the ", window.fault, " comes ", after,
-                                  after.empty() || before.empty() ? "" : ", and ", before, "."));
+                                  after.empty() || before.empty() ? "" : ", and ", before, ".",
+                                  before.empty()  ? " No later time made it pass."
+                                  : after.empty() ? " No earlier time made it pass."
+                                                  : ""));
 }
 
 }  // namespace gyre

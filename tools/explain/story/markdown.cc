@@ -200,14 +200,11 @@ std::string HeadOf(const Story& story, const Evidence& evidence, const HeadLimit
   return text + BlocksInMarkdown(story.stacks, limits);
 }
 
-std::string TimelineSection(const std::string& rows, const std::vector<ReportEvent>& events, const Story& story,
-                            bool is_short) {
+std::string TimelineSection(const std::string& rows, const std::vector<ReportEvent>& events, const Story& story) {
   if (rows.empty()) return "";
   std::string legend = story.blamed.empty() ? "" : "`*` marks the cause. ";
-  const bool has_missing = is_short && !story.experiments.missing.empty();
-  if (!story.experiments.extra.empty() || has_missing) {
-    legend += Concat("`+`: not in the passing run without ", EscapeForMarkdown(story.experiments.without), ". ",
-                     has_missing ? "`-`: only in that run. " : "");
+  if (!story.experiments.extra.empty()) {
+    legend += Concat("`+`: not in the passing run without ", EscapeForMarkdown(story.experiments.without), ". ");
   }
   if (std::ranges::any_of(events, &ReportEvent::connection)) legend += "`#1`: a connection. ";
   if (!legend.empty()) legend.replace(legend.size() - 1, 1, "\n\n");
@@ -242,7 +239,7 @@ std::string ShortReport(const Story& story, const Evidence& evidence, const Repo
                                  ". To try a fix, rebuild and run:\n\n    ", ProgramName(), " replay ",
                                  RunWord(request.directory), "\n");
   const std::string all = ShortTimelineRows(events, story.experiments.missing, value, kScreenLines);
-  const size_t frame = PrintedLinesOf(TimelineSection(all, events, story, true) + end) - PrintedLinesOf(all);
+  const size_t frame = PrintedLinesOf(TimelineSection(all, events, story) + end) - PrintedLinesOf(all);
   std::string head;
   size_t room = 0;
   for (const HeadLimits& limits : kShortHeads) {
@@ -254,7 +251,7 @@ std::string ShortReport(const Story& story, const Evidence& evidence, const Repo
     if (used + std::min(PrintedLinesOf(all), wanted) <= kScreenLines) break;
   }
   return Concat(head,
-                TimelineSection(ShortTimelineRows(events, story.experiments.missing, value, room), events, story, true),
+                TimelineSection(ShortTimelineRows(events, story.experiments.missing, value, room), events, story),
                 end);
 }
 
@@ -272,7 +269,7 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, const Repor
   const std::string_view value = AssertedValueOf(story, evidence).value_or(AssertedValue()).token;
   std::vector<ReportEvent> shown = events;
   if (request.length != ReportRequest::Length::kFull) ShortenCalls(value, &shown);
-  std::string text = Concat(HeadOf(story, evidence, {}), TimelineSection(TimelineRows(shown), events, story, false),
+  std::string text = Concat(HeadOf(story, evidence, {}), TimelineSection(TimelineRows(shown), events, story),
                             EndOfLongReport(story, evidence, request));
   if (request.length != ReportRequest::Length::kOneScreen || PrintedLinesOf(text) <= kScreenLines) return text;
   return ShortReport(story, evidence, request, events, value);

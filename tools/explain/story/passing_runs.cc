@@ -157,7 +157,10 @@ ProgramEvent ProgramEventAt(Instant time, const Evidence& run, const FaultSpan& 
     const std::string& to = run.trace()->endpoints[m.to].name;
     const std::string name = EscapeForTerminal(NameOfMessage(number, run));
     event.text = is_send ? Concat(from, " sends ", name, " to ", to) : Concat(to, " receives ", name, " from ", from);
-    event.source = SourceOfPacket(number, run);
+    // A server usually sends all responses from one place, so the code of the request says more.
+    const uint32_t call = run.calls().CallOf(number);
+    if (call != kNoCall) event.source = CallEvent(call, run).source;
+    if (event.source.empty()) event.source = SourceOfPacket(number, run);
   });
   return event;
 }

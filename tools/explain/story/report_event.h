@@ -21,7 +21,7 @@ struct ReportEvent {
   std::string response = {};  // of a call
   uint32_t depth = 0;         // of a call
   bool is_blamed = false;
-  std::string tags = {};    // the unusual parts of `fate` and `note`, for a short report: " (4.1 s) FAULT"
+  std::string tags = {};    // the unusual parts of `fate` and `note`, for a short report: " (4.1 s)"
   std::string source = {};  // the code that sent a request: "jobs.py:12 take < work"
   uint32_t connection = 0;  // of a call, among those of its client and server; 0: it does not matter
   uint32_t novelty = 0;     // 0, or 1 plus the number of compared passing runs that never have such an event

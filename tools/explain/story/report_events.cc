@@ -74,7 +74,7 @@ ReportEvent SpanEvent(const RequestTrace& request, const CallSpan& span, const S
   if (span.has_value || request.is_on_path)
     event.relevance = span.has_value ? relevance::kCarriesValue : relevance::kNearFault;
   if (span.has_value && !event.source.empty()) event.relevance = relevance::kCodeWithValue;
-  if (span.fault.has_value()) event.tags += " FAULT";
+  if (span.fault.has_value()) event.tags += " (hit by a fault)";
   if (span.skipped != kNoEndpoint) event.tags += Concat(": ", SkippedCallInWords(span, evidence));
   if (span.fault.has_value()) event.relevance += relevance::kDisturbed;
   return event;

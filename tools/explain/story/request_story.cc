@@ -58,7 +58,9 @@ Moment MomentOfCall(const CallSpan& span, const RequestTrace& request, const Evi
   const std::vector<TraceEndpoint>& nodes = evidence.trace()->endpoints;
   const std::string action = call.protocol == "tcp" ? " connects" : Concat(" sends ", brief(call.request));
   const std::string response = ResponseInWords(call);
-  return {time, Moment::Kind::kOperation,
+  // The sentence has the outcome, which cannot precede the fault that caused it.
+  const Instant fault = span.fault.has_value() && call.has_failed() ? evidence.faults()[*span.fault].from : time;
+  return {std::max(time, fault), Moment::Kind::kOperation,
           Concat(&main == &call ? "" : during, nodes[call.from].name, action, " to ", nodes[call.to].name, ": ",
                  Shortened(response.substr(0, response.find(';')), kCallColumnsInMoment), ".")};
 }

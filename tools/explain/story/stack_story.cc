@@ -1,10 +1,12 @@
 #include "tools/explain/story/stack_story.h"
 
 #include <algorithm>
+#include <map>
 
 #include "sim/base/concat.h"
 #include "sim/clients/recovery.h"
 #include "tools/base/console.h"
+#include "tools/explain/story/call_words.h"
 #include "tools/explain/story/stack_words.h"
 #include "tools/run/crash.h"
 #include "tools/trace/tokens.h"
@@ -117,6 +119,27 @@ int64_t LastSendOf(const std::string& node, const Trace& trace) {
   return last == trace.messages.rend() ? 0 : last->sent;
 }
 
+// A line for each node whose last requests are all the same, with the same response.
+std::vector<std::string> RepeatedRequests(const Evidence& evidence) {
+  constexpr size_t kMinRepeats = 10;
+  constexpr size_t kTextColumns = 40;
+  std::map<uint32_t, std::pair<const ServiceCall*, size_t>> last;  // by client
+  for (const ServiceCall& call : evidence.calls().calls) {
+    if (call.outcome == ServiceCall::Outcome::kNoResponse) continue;
+    auto& [same, count] = last[call.from];
+    count = same != nullptr && same->request == call.request && same->response == call.response ? count + 1 : 1;
+    same = &call;
+  }
+  std::vector<std::string> lines;
+  for (const auto& [node, repeated] : last) {
+    if (repeated.second < kMinRepeats) continue;
+    lines.push_back(Concat(evidence.trace()->endpoints[node].name, " repeats ",
+                           Shortened(RequestInWords(*repeated.first), kTextColumns), " => ",
+                           Shortened(ResponseInWords(*repeated.first), kTextColumns), ", ", repeated.second, " times"));
+  }
+  return lines;
+}
+
 // The node that has been silent for the longest time comes first.
 EvidenceBlock BlockOfOutage(const std::vector<RecordedKill>& kills, Instant end, const Evidence& evidence) {
   std::vector<std::pair<int64_t, std::string>> nodes;
@@ -125,7 +148,7 @@ EvidenceBlock BlockOfOutage(const std::vector<RecordedKill>& kills, Instant end,
   }
   std::ranges::sort(nodes);
   EvidenceBlock block = {"At the end of the run:", {}};
-  std::vector<std::string> others;
+  std::vector<std::string> others = RepeatedRequests(evidence);
   for (const auto& [sent, node] : nodes) {
     block.lines.push_back(
         Concat(node, sent == 0 ? " has sent nothing" : Concat(" last sent data at ", RoundedTime(sent))));

@@ -111,7 +111,7 @@ ShortRow ShortRowOf(const ReportEvent& event, char mark, std::string_view value,
   std::string prefix = Concat(std::string(4 + time_width - std::min(time_width, time.size()), ' '), time, "   ");
   prefix[prefix.size() - 2] = mark;
   const std::string indent(prefix.size() + 2, ' ');
-  const std::string text = ShortTextOf(event, value);
+  const std::string text = ShortTextOf(event, value) + (mark == '-' ? " (only in the passing run)" : "");
   const bool is_required = event.is_blamed || event.kind == ReportEvent::Kind::kFault;
   constexpr size_t kWordsOfShape = 5;
   return {&event, Folded(prefix, text, kTerminalColumns),

@@ -50,7 +50,9 @@ struct RunCommandOptions {
   ReportOptions report;
   std::optional<Seed> seed =
       Option(&seed, {}, {.name = "seed", .takes = "N", .help = "Run only this seed, and stream its output"});
-  SeedRange seeds = Option(&seeds, {1, 100}, {.name = "seeds", .takes = "A-B", .help = "Seeds to try, in order"});
+  SeedRange seeds = Option(
+      &seeds, {1, 100},
+      {.name = "seeds", .takes = "A-B", .help = "Seeds to try (default: 1-100, or more if seeds share a start)"});
   bool doublecheck =
       Option(&doublecheck, false, {.name = "doublecheck", .help = "With --seed: run twice and compare the runs"});
   bool keep_going =

@@ -223,8 +223,8 @@ constexpr Row kRows[] = {
      "all files in images belong to root, and their programs cannot switch to another user",
      "apt-get install uidmap, a range of ids for this user in /etc/subuid and /etc/subgid (usermod --add-subuids), and "
      "a user namespace (see its entry)"},
-    {"tap device", ProbeTap, "carries TCP and UDP between nodes", "nodes can only exchange protocol messages",
-     "chmod 666 /dev/net/tun, or modprobe tun; needs a network namespace (see its entry)"},
+    {"tap device", ProbeTap, "carries TCP and UDP between nodes", "servers cannot use TCP or UDP",
+     "chmod 666 /dev/net/tun, or modprobe tun if it is missing; needs a network namespace too"},
     {"user namespace", ProbeUserNamespace, "allows namespaces without root",
      "only root can use namespaces", kNamespaces},
     {"Yama ptrace_scope", ProbeYama, "allows tracing child processes", "no node can be run",

@@ -20,7 +20,7 @@ import runs
 from golden import Message
 
 RACES = Path(__file__).resolve().parents[1] / "flaky/races"
-OUTPUTS = RACES.parent / "sim/test_outputs"
+OUTPUTS = RACES.parents[1] / "sim/test_outputs"
 PYTHON = "/usr/bin/python3"
 DATE = ("--date", "2031-05-17")
 IDS = ("-w", "unique-ids", "--bin", "./ids", "--node-count", 1, "--time-limit", 2)

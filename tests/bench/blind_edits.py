@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Replays saved failures after edits whose author has not seen how gyre judges a change (docs/results.md).
+"""Replays saved failures after edits whose author has not seen how gyre judges a change (docs/internals/benchmarks.md).
 
 EDITS is a JSON array of {"project", "kind", "what", "changes"}. The project is one of edit_projects.py. The kind is
 "fix", or any other word for an edit that keeps the bug. Each change is [file, old text, new text].

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures whether a saved failure survives changes of its program (docs/results.md).
+"""Measures whether a saved failure survives changes of its program (docs/internals/benchmarks.md).
 
 Each failure of edit_projects.py is swept, shrunk and saved. Its seed file is then replayed after each of five harmless
 edits, and after the fix. A mark is 1 (the replay fails), v (a variant fails), w (a miss, reported as weak evidence),

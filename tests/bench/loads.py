@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Measures how often each built-in load detects one lost write (docs/results.md).
+"""Measures how often each built-in load detects one lost write (docs/internals/benchmarks.md).
 
 usage: tests/bench/loads.py GYRE
 

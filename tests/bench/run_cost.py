@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the CPU time of a seed of `gyre run`, in native runs of the same test suite (docs/results.md).
+"""Measures the CPU time of a seed of `gyre run`, in native runs of the same test suite (docs/internals/benchmarks.md).
 
 The suites are those of other projects. Install them first:
 

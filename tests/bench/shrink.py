@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures `gyre shrink` on unshrunk failures of every kind of run (docs/results.md).
+"""Measures `gyre shrink` on unshrunk failures of every kind of run (docs/internals/benchmarks.md).
 
 For each row, it shrinks the first failing seeds of a range. It prints the CPU seconds and the runs until the failure is
 readable, the same until the search ends, and the size before and after. A readable failure has at most 10 operations,

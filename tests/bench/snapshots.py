@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the CPU time of sweep, shrink and bisect without and with snapshots, in turn (docs/results.md).
+"""Measures the CPU time of sweep, shrink and bisect without and with snapshots, in turn (docs/internals/benchmarks.md).
 
 Install the systems first: workloads/adapters/install clusters etcd postgresql zookeeper
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures how soon the default faults find a bug in an application's client library (docs/results.md).
+"""Measures how soon the default faults find a bug in an application's client library (docs/internals/benchmarks.md).
 
 A name is a directory with a gyre.toml, such as an example with its packages installed. Or it is an npm package with its
 version, such as bull@3.18.0, which libraries/app.js then uses. The server's programs must be in PATH.

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Counts the summaries that name a fault which the failure does not need (docs/results.md).
+"""Counts the summaries that name a fault which the failure does not need.
 
 Each case runs seeds of real servers until one fails, and shrinks that run. The faults of the smaller run are the needed
 ones. The summary under test is that of the original run. Runs that are already in DIRECTORY are used again.

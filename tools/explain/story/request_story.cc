@@ -56,10 +56,11 @@ Moment MomentOfCall(const CallSpan& span, const RequestTrace& request, const Evi
             Concat(during, SkippedCallInWords(span, evidence), ".")};
   }
   const std::vector<TraceEndpoint>& nodes = evidence.trace()->endpoints;
-  const std::string action = call.protocol == "tcp" ? " connects" : Concat(" sends ", brief(call.request));
   const std::string response = ResponseInWords(call);
   // The sentence has the outcome, which cannot precede the fault that caused it.
   const Instant fault = span.fault.has_value() && call.has_failed() ? evidence.faults()[*span.fault].from : time;
+  const char* const verb = fault > time ? " has sent " : " sends ";
+  const std::string action = call.protocol == "tcp" ? " connects" : Concat(verb, brief(call.request));
   return {std::max(time, fault), Moment::Kind::kOperation,
           Concat(&main == &call ? "" : during, nodes[call.from].name, action, " to ", nodes[call.to].name, ": ",
                  Shortened(response.substr(0, response.find(';')), kCallColumnsInMoment), ".")};

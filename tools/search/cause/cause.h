@@ -145,7 +145,7 @@ struct DeliveryGap {
     kSameError,    // a node got one error again and again
   };
   Kind kind = Kind::kLost;
-  // Of the message.
+  // The lost message, the stale response, or the last error.
   std::string from = {};
   std::string to = {};
   Instant time = {};

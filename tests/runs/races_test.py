@@ -155,6 +155,16 @@ class Races(RacesTestCase):
         self.assertEqual(done.json()["anomaly"], "deadlock")
         Message("races-compile-with-g").assert_in(done.out)
 
+    @runs.long
+    @unittest.skipUnless(platform.machine() == "x86_64", "CPython is covered on x86-64")
+    def test_short_python_threads(self) -> None:
+        shutil.copy(RACES / "lazy_connection.py", self.scratch)
+        command = (PYTHON, "-S", "lazy_connection.py")
+        self.assert_found("lazy_connection.py:1[0-3]", *command)
+        for seeds in "101-200", "201-300":
+            self.run_command("--seeds", seeds, *command)
+        self.run_command("--seeds", "1-40", *command, "fixed", status=0)
+
     def test_a_stepped_thread_consumes_the_event_of_a_woken_thread(self) -> None:
         self.build("stolen_event.c", "cc -pthread stolen_event.c -o stolen")
         self.run_command("--seeds", "1-30", "./stolen", status=0)

@@ -52,13 +52,15 @@ constexpr uint64_t kMinPointsToShare = 1000;
 constexpr int64_t kCalibratedHits = 16;  // of each line
 
 enum class Goal : uint8_t {
-  kDeadlines,  // pauses that end just after a wait or a timeout; without those, as kOrders
-  kOrders,     // many short pauses
-  kMargins,    // a few long pauses, for a test that measures the elapsed time
+  kDeadlines,    // pauses that end just after a wait or a timeout; without those, as kOrders
+  kOrders,       // many short pauses
+  kMargins,      // a few long pauses, for a test that measures the elapsed time
+  kPythonLines,  // GIL switches at the user's lines; replaces the goal of some seeds
 };
 // Goals rotate, so that a short search tries each. The length is odd, because odd seeds aim less often.
 constexpr Goal kGoals[] = {Goal::kOrders, Goal::kMargins,   Goal::kDeadlines, Goal::kDeadlines,
                            Goal::kOrders, Goal::kDeadlines, Goal::kMargins};
+constexpr uint64_t kSeedsPerPythonLines = 5;
 
 using Burst = std::vector<PassedPoint>;
 using TimedPause = std::pair<Instant, Pause>;  // with its time in the calibration run
@@ -96,6 +98,9 @@ class PauseTargets {
     if (point.bytecodes > 0 && !burst_.empty()) {
       const int64_t count = std::min(point.bytecodes, kFarthestBytecode);
       stretches_.Add({burst_.back(), count}, static_cast<uint64_t>(count));
+      for (const PassedLine& line : point.python_lines) {
+        by_python_line_[line.id].push_back({{burst_.back().key, burst_.back().time}, line.bytecodes});
+      }
     }
     const Duration wait = point.time - std::exchange(last_, point.time);
     if (wait >= kBetweenBursts && !burst_.empty()) {
@@ -116,6 +121,7 @@ class PauseTargets {
   }
   size_t bursts() const { return bursts_.size(); }
   size_t threads() const { return by_thread_.size(); }
+  bool has_python_lines() const { return !by_python_line_.empty(); }
   Instant begin() const { return bursts_.all()[0][0].time; }
   Instant end() const { return last_; }
 
@@ -137,6 +143,10 @@ class PauseTargets {
 
   // REQUIRES: bursts() > 0.
   TimedPause Drawn(Goal goal, Draw& draw) const {
+    if (goal == Goal::kPythonLines) {
+      const auto& [start, count] = DrawnFrom(by_python_line_, draw);
+      return {start.time, PauseOf(start, {std::min(kToReorder, longest_).ns(), 0, 0, 0, count})};
+    }
     if (goal == Goal::kDeadlines && timeouts_.size() > 0 && (waits_.size() == 0 || draw.Below(3) == 0)) {
       const Instant deadline = timeouts_.Drawn(draw);
       return Outlasting(deadline, by_timeout_.at(deadline), draw);
@@ -172,9 +182,12 @@ class PauseTargets {
   uint64_t seeds_per_start = 1;
 
  private:
-  using Groups = std::map<uint64_t, std::vector<PassedPoint>>;
+  using Stretch = std::pair<PassedPoint, int64_t>;  // a point, and a number of bytecodes that followed it
+  template <typename Place>
+  using Groups = std::map<uint64_t, std::vector<Place>>;
 
-  static const PassedPoint& DrawnFrom(const Groups& groups, Draw& draw) {
+  template <typename Place>
+  static const Place& DrawnFrom(const Groups<Place>& groups, Draw& draw) {
     const auto& points = std::next(groups.begin(), static_cast<ptrdiff_t>(draw.Below(groups.size())))->second;
     return points[draw.Below(points.size())];
   }
@@ -226,9 +239,10 @@ class PauseTargets {
   Duration longest_;
   Weighted<Burst> bursts_;
   Weighted<size_t> waits_;  // shorter than longest_; each is the index of the burst before it
-  Weighted<std::pair<PassedPoint, int64_t>> stretches_;  // a point, and how many bytecodes followed it
-  Groups by_thread_;                                     // its handoffs
-  Groups by_site_;
+  Weighted<Stretch> stretches_;
+  Groups<PassedPoint> by_thread_;  // its handoffs
+  Groups<PassedPoint> by_site_;
+  Groups<Stretch> by_python_line_;
   Weighted<Instant> timeouts_;  // that were pending at a point, whether or not they expired
   std::map<Instant, std::vector<PassedPoint>> by_timeout_;
   Burst burst_;
@@ -336,7 +350,13 @@ RunConfig PauseAimer::ConfigOf(uint64_t seed) {
   if (seed % (targets_->runner.loads > 0 ? 4 : 2) == 1 || targets_->bursts() == 0) return config;
   config.has_aimed_pauses = true;
   Draw draw(seed, "aim", 0);
-  const Goal goal = kGoals[seed % std::size(kGoals)];
+  const bool aims_at_python = targets_->has_python_lines() && seed % kSeedsPerPythonLines == 0;
+  const Goal goal = aims_at_python ? Goal::kPythonLines : kGoals[seed % std::size(kGoals)];
+  if (aims_at_python) {
+    // A count of bytecodes leads to its line only if the threads get there as in the calibration run.
+    config.overrides.push_back({std::string(kPauseKind), "*", 0, 0});
+    config = WithMachine(config, {});
+  }
   auto more_tries = static_cast<uint64_t>((targets_->end() - targets_->begin()).ns() / kTimeForTry.ns());
   if (goal == Goal::kOrders && targets_->runner.loads > 0) more_tries += targets_->threads();
   std::vector<TimedPause> pauses;

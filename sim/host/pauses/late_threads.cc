@@ -16,6 +16,7 @@
 #include <linux/futex.h>
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -27,6 +28,7 @@
 #include "sim/host/pauses/pause_budget.h"
 #include "sim/host/pauses/pause_draws.h"
 #include "sim/host/pauses/pause_watch.h"
+#include "sim/host/pauses/python_lines.h"
 #include "sim/host/pauses/runner_start.h"
 #include "sim/host/tracee/deadlines.h"
 
@@ -102,10 +104,12 @@ bool BeginPlannedPause(NodeState& node, Thread& thread) {
   return BeginPause(node, thread, pause);
 }
 
-void ArmBytecodes(const NodeState& node, Process& process) {
+void ArmBytecodes(const NodeState& node, const Thread& thread) {
+  Process& process = *thread.process;
   const BytecodeCounter& counter = process.bytecodes;
   const int64_t look = node.watch == nullptr ? kNever : node.watch->NextLook(BytecodesRun(process));
-  StopAtBytecode(process, std::min({counter.next_tick, counter.next_pause, look}));
+  const int64_t sample = node.python_lines == nullptr ? kNever : node.python_lines->NextSample(thread);
+  StopAtBytecode(process, std::min({counter.next_tick, counter.next_pause, look, sample}));
 }
 
 // The pause that the run has at this key: what overrides say, else what was drawn.
@@ -145,13 +149,20 @@ PausePoint Visit(NodeState& node, Thread& thread, PointKind kind) {
           .longest = LongestPause(node)};
 }
 
-void ReportPoint(const NodeState& node, const Thread& thread, uint64_t key, uint64_t site, bool is_handoff) {
+void ReportPoint(NodeState& node, const Thread& thread, uint64_t key, uint64_t site, bool is_handoff) {
   BytecodeCounter& counter = thread.process->bytecodes;
   const int64_t count = counter.is_installed ? BytecodesRun(*thread.process) : 0;
   const int64_t since = count - std::exchange(counter.last_point, count);
   const int64_t deadline = LastDeadlineBefore(node, node.clock.DeadlineAfter(MaxAimedLate(node.config->late).ns()));
-  node.config->at_point({key, Instant(node.now()), HasSiblings(node, thread) ? since : 0, site, node.runner->progress(),
-                         thread.ordinal, is_handoff, Duration(deadline - node.now())});
+  const bool has_siblings = HasSiblings(node, thread);
+  node.config->at_point({key, Instant(node.now()), has_siblings ? since : 0, site, node.runner->progress(),
+                         thread.ordinal, is_handoff, Duration(deadline - node.now()),
+                         node.python_lines == nullptr ? std::vector<PassedLine>() : node.python_lines->Stop()});
+  // A pause at a native line cannot be deferred by bytecodes.
+  if (!counter.is_installed || !has_siblings || site != 0) return;
+  if (node.python_lines == nullptr) node.python_lines = std::make_shared<PythonLines>(node);
+  node.python_lines->Start(thread, count);
+  ArmBytecodes(node, thread);
 }
 
 // Decides on the pauses of this point. True if one begins here; others are planned.
@@ -188,7 +199,7 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
     if (pause.is_drawn) SpendBudget(node, node.clock.DeadlineAfter(pause.span));
     process.bytecodes.next_pause = BytecodesRun(process) + std::min(pause.distance.bytecodes, kFarthestBytecode);
     process.bytecodes.pause = pause.span;
-    ArmBytecodes(node, process);
+    ArmBytecodes(node, thread);
   }
   if (lateness.planned.empty()) return false;
   std::stable_sort(lateness.planned.begin(), lateness.planned.end(),
@@ -219,7 +230,7 @@ bool IsLateForTurn(NodeState& node, Thread& thread) {
   if (!was_late && lateness.planned.empty() && Decide(node, thread, PointKind::kTurn)) return true;
   if (node.watch == nullptr) return false;
   node.watch->BeginTurn(thread);
-  if (thread.process->bytecodes.is_installed) ArmBytecodes(node, *thread.process);
+  if (thread.process->bytecodes.is_installed) ArmBytecodes(node, thread);
   return false;
 }
 
@@ -280,13 +291,14 @@ void CountBytecodes(NodeState& node, Thread& thread) {
   InstallBytecodeCounter(thread);
   if (!process.bytecodes.is_installed) return;
   process.bytecodes.next_tick = kBytecodesOfTick;
-  ArmBytecodes(node, process);
+  ArmBytecodes(node, thread);
 }
 
 bool IsLateAtBytecode(NodeState& node, Thread& thread) {
   BytecodeCounter& counter = thread.process->bytecodes;
   const int64_t count = BytecodesRun(*thread.process);
   if (node.watch != nullptr) node.watch->Look(thread);
+  if (node.python_lines != nullptr) node.python_lines->Sample(thread, count);
   const bool is_tick = count >= counter.next_tick;
   if (is_tick) {
     counter.next_tick += kBytecodesOfTick;
@@ -300,7 +312,7 @@ bool IsLateAtBytecode(NodeState& node, Thread& thread) {
   } else if (is_tick && node.config->late != Duration() && thread.lateness.planned.empty()) {
     is_late = Decide(node, thread, PointKind::kTick);
   }
-  ArmBytecodes(node, *thread.process);
+  ArmBytecodes(node, thread);
   return is_late;
 }
 

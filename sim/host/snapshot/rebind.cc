@@ -59,11 +59,11 @@ void RebindPart(NodeStreams& part, const Renumbering& numbers) {
   assertions.Rebind(numbers);
 }
 
-// SavedNode::CheckOwnState declines a node that has `watch`, or whose `lines` may have breakpoints.
+// SavedNode::CheckOwnState declines a node that has `watch` or `python_lines`, or whose `lines` may have breakpoints.
 void RebindPart(NodeReports& part, const Renumbering& /*numbers*/) {
-  [[maybe_unused]] auto& [trace, watch, code, lines, runner, machine, pause_budget, written_xml, connects, unsupported,
-                          call_log, calls, digested_calls, call_count, stops, turns, vain_turns, leak, findings,
-                          reported, log_limit_reported, death, stuck, opened] = part;
+  [[maybe_unused]] auto& [trace, watch, python_lines, code, lines, runner, machine, pause_budget, written_xml, connects,
+                          unsupported, call_log, calls, digested_calls, call_count, stops, turns, vain_turns, leak,
+                          findings, reported, log_limit_reported, death, stuck, opened] = part;
 }
 
 }  // namespace

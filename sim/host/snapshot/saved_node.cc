@@ -69,7 +69,7 @@ SavedNode::~SavedNode() {
 
 void SavedNode::CheckOwnState(Attempt& attempt) const {
   if (!node_.leak.is_null() || node_.config->allow_network) attempt.Decline("a leak");
-  if ((node_.lines != nullptr && !node_.lines->IsUnused()) || node_.watch != nullptr)
+  if ((node_.lines != nullptr && !node_.lines->IsUnused()) || node_.watch != nullptr || node_.python_lines != nullptr)
     attempt.Decline("pauses or coverage on its lines");
   // A new sandbox is that of a first start, whose mount points may be in another order.
   if (node_.incarnation > 0) attempt.Decline("restarted");

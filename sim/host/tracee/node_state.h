@@ -296,6 +296,7 @@ class FutexWait;
 class LineStops;
 class NodeNetwork;
 class PauseWatch;
+class PythonLines;
 class RunnerStart;
 
 // The parts of NodeState, by owner. A new field does not compile until it is named where snapshots rebind its
@@ -413,6 +414,7 @@ struct NodeStreams {
 struct NodeReports {
   std::shared_ptr<CallTrace> trace;  // where its calls are reported; nullptr: nowhere
   std::shared_ptr<PauseWatch> watch; // where its pauses are reported; nullptr: nowhere
+  std::shared_ptr<PythonLines> python_lines;  // only if the run reports its points
   std::shared_ptr<CodeWatch> code;   // nullptr: only its crashes are recorded
   std::shared_ptr<LineStops> lines;  // nullptr: the run has neither pauses nor line coverage
   std::shared_ptr<RunnerStart> runner;  // nullptr: the run has no pauses

@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "sim/base/time.h"
@@ -41,6 +42,12 @@ struct RunnerProgress {
   Sign sign = Sign::kNone;
 };
 
+// One of the user's Python lines, which a thread ran after a point.
+struct PassedLine {
+  uint64_t id = 0;
+  int64_t bytecodes = 0;  // since that point
+};
+
 // A point at which a pause could have begun.
 struct PassedPoint {
   uint64_t key = 0;  // of that decision
@@ -51,6 +58,8 @@ struct PassedPoint {
   uint32_t thread = 0;      // its ordinal
   bool is_handoff = false;  // the thread begins a turn, or may wake another thread
   Duration slack = {};      // until the last deadline of the node that a pause here could outlast
+
+  std::vector<PassedLine> python_lines = {};  // sampled since the previous point
 };
 
 // A thread's arrival at one of the user's lines, or at a sampled site, at which a pause could begin.

@@ -122,9 +122,10 @@ std::string Evidence::Does(const Operation& operation) const {
   if (HasNode(config_, &NodeTraits::defines_operations)) {
     const std::string call = EscapeForTerminal(CallText(operation.f, *operation.asked));
     if (operation.end != OpType::kOk) return Concat("calls ", call);
-    // An operation without a return value has the result null, which alone would read like a failure.
     const Json& result = UserResultOf(*operation.asked, *operation.value);
-    return Concat("gets ", result.is_null() ? "success (null)" : Brief(result), " from ", call);
+    // For an operation without a return value, "gets null" would read like a failure.
+    if (result.is_null()) return Concat("completes ", call, " with the result null");
+    return Concat("gets ", Brief(result), " from ", call);
   }
   const WorkloadRow* row = FindWorkload(config_.workload);
   return InWords(row == nullptr ? "" : row->phrases, operation.f, *operation.value, operation.end);

@@ -3,11 +3,11 @@
 import sys
 import threading
 
-connections = {}
-received = []
+connections: dict[str, object] = {}
+received: list[object] = []
 
 
-def connect(name):
+def connect(name: str) -> None:
     connection = connections.get(name)
     if connection is None:
         connection = object()

@@ -30,6 +30,7 @@ subdir('net')
 subdir('nodes')
 subdir('runs')
 subdir('docker')  # after runs, which defines runs_env
+subdir('laws')
 subdir('runtimes')
 subdir('services')
 subdir('sim')

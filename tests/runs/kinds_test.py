@@ -308,6 +308,10 @@ CELLS = ("printed_seed", "printed_command", "replay_elsewhere", "moved_run", "pa
 LANGUAGE_CELLS = CELLS[:CELLS.index("pack") + 1]
 # The kind of the default tests, which gets all cells.
 MAIN_KIND = "nodes"
+# The generated cases of tests/laws take the place of these cells in these kinds.
+GENERATED_CELLS = ("printed_seed", "replay_elsewhere", "moved_run", "replay_with_the_fix", "explain", "junit")
+GENERATED_KINDS = ("compose_client_on_host", "compose_client_in_container", "workload_with_serve", "workload_with_services",
+                   "workload_with_compose", "serve_with_client", "gyre_run")
 
 
 def cells_of(name):
@@ -315,9 +319,8 @@ def cells_of(name):
         return os.environ["GYRE_CELLS"].split(",")
     if name in LANGUAGE_KINDS:
         return LANGUAGE_CELLS if runs.ALL else ("moved_run", "pack")
-    if runs.ALL or name == MAIN_KIND:
-        return CELLS
-    cells = CELLS[list(KINDS).index(name) % 4::4]
+    cells = CELLS if runs.ALL or name == MAIN_KIND else CELLS[list(KINDS).index(name) % 4::4]
+    cells = tuple(cell for cell in cells if name not in GENERATED_KINDS or cell not in GENERATED_CELLS)
     return tuple(dict.fromkeys((*cells, "shared_start"))) if KINDS[name].shares_runner else cells
 
 

@@ -12,6 +12,9 @@
 #define TOML_ASSERT(condition) static_cast<void>(0)
 #include <toml++/toml.h>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 
@@ -62,6 +65,23 @@ absl::StatusOr<TestSetting> SettingOf(const std::string& key, const toml::node& 
   return setting;
 }
 
+// `service.db = ...` above the first test. A test can be named [service] too, which TOML makes the same table.
+bool IsSharedCommands(const std::string& key, const toml::node& table, std::string_view text) {
+  if ((key != "service" && key != "setup") || !table.is_table() || table.as_table()->is_inline()) return false;
+  const std::vector<absl::string_view> lines = absl::StrSplit(ToAbsl(text), '\n');
+  return !absl::StartsWith(absl::StripLeadingAsciiWhitespace(lines[table.source().begin.line - 1]), "[");
+}
+
+// Entries are NAME=COMMAND. Services start in their order, so a replaced entry keeps its place.
+Texts MergedEntries(Texts shared, const Texts& own) {
+  const auto name_of = [](const std::string& entry) { return entry.substr(0, entry.find('=')); };
+  for (const std::string& entry : own) {
+    const auto same = std::ranges::find(shared, name_of(entry), name_of);
+    (same == shared.end() ? shared.emplace_back() : *same) = entry;
+  }
+  return shared;
+}
+
 absl::StatusOr<NamedTest> TestOf(const std::string& name, const toml::table& table,
                                  const std::vector<TestSetting>& shared) {
   NamedTest test{name, shared};
@@ -69,6 +89,9 @@ absl::StatusOr<NamedTest> TestOf(const std::string& name, const toml::table& tab
   for (const auto& [key, node] : InOrderOfFile(table)) {
     absl::StatusOr<TestSetting> setting = SettingOf(key, *node);
     if (!setting.ok()) return setting.status();
+    const auto same = std::ranges::find(shared, key, &TestSetting::key);
+    if (same != shared.end() && same->is_merged && node->is_table())
+      setting->values = MergedEntries(same->values, setting->values);
     std::erase_if(test.settings, [&](const TestSetting& each) { return Replaces(setting->key, each.key); });
     own.push_back(*std::move(setting));
   }
@@ -88,13 +111,14 @@ absl::StatusOr<std::vector<NamedTest>> ParseTestFile(std::string_view text) {
   std::vector<TestSetting> shared;
   std::vector<TomlMember> tables;
   for (const auto& [key, node] : InOrderOfFile(file.table())) {
-    if (node->is_table() && !node->as_table()->is_inline() && key != kVariablesKey) {
+    const bool is_merged = IsSharedCommands(key, *node, text);
+    if (node->is_table() && !node->as_table()->is_inline() && key != kVariablesKey && !is_merged) {
       tables.emplace_back(key, node);
       continue;
     }
     absl::StatusOr<TestSetting> setting = SettingOf(key, *node);
     if (!setting.ok()) return setting.status();
-    shared.push_back(*std::move(setting));
+    shared.emplace_back(*std::move(setting)).is_merged = is_merged;
   }
   std::vector<NamedTest> tests;
   for (const auto& [name, node] : tables) {

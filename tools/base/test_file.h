@@ -19,6 +19,7 @@ struct TestSetting {
   Texts values;  // as they would be typed; a table's entries as NAME=VALUE
   bool is_list = false;
   uint32_t line = 0;
+  bool is_merged = false;  // a test replaces only the entries that it names too
 };
 
 struct NamedTest {

@@ -12,9 +12,11 @@
 #include "tools/cli/check_judgement.h"
 #include "tools/cli/command.h"
 #include "tools/explain/words/anomaly.h"
+#include "tools/pack/open_pack.h"
 #include "tools/resolve/workload_options.h"
 #include "tools/run/config.h"
 #include "tools/run/expectation.h"
+#include "tools/store/run_record.h"
 #include "tools/web/plot/cycle_picture.h"
 #include "workloads/judges.h"
 
@@ -308,6 +310,13 @@ std::string KindsAndStatuses() {
 }
 
 ExitStatus Check(CommandLine<CheckCommandOptions>& line, const Console& console) {
+  // Another compressed file is more likely a history.
+  for (std::string& place : line.positional) {
+    if (!place.ends_with(".pack") || !IsPack(place)) continue;
+    const absl::StatusOr<std::string> pack = OpenPack(place);
+    if (!pack.ok()) return Refuse(pack.status(), console);
+    place = *pack + kRunOfPack;
+  }
   const absl::StatusOr<CheckRequest> request = MakeRequest(line.options);
   if (!request.ok()) return Refuse(request.status(), console);
   CheckCounts counts;

@@ -234,6 +234,7 @@ class ProcessHost : public Host {
   void NoteProjectsOf(const NodeSpec& spec) {
     projects_.insert(spec.files.begin(), spec.files.end());
     if (spec.command.has_value()) projects_.insert(config_.relocation.ToReal(spec.command->directory));
+    if (!spec.project.directory.empty()) projects_.insert(config_.relocation.ToReal(spec.project.directory));
     if (!spec.container.has_value()) return;
     for (const Mount& mount : spec.container->mounts) {
       if (mount.kind == Mount::Kind::kFiles) projects_.insert(mount.source);

@@ -11,16 +11,13 @@
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "sim/host/files/mount_plan.h"
 
 namespace gyre {
 namespace {
 
 constexpr std::string_view kPythonCache = "/__pycache__/";
-
-bool IsAtOrBelow(const std::string& path, const std::string& directory) {
-  return path == directory || path.starts_with(directory + "/");
-}
 
 // Python reads a cached module instead of its source, and a fresh checkout has only the source.
 std::string SourceOf(const std::string& path) {

@@ -12,7 +12,7 @@ host_arch_libraries = [host_arch_libraries, declare_dependency(link_with: static
 subdir('network')
 subdir('snapshot')
 host_lib = static_library('host', host_arch_files, host_network_files,
-  'host.cc', 'manifest.cc', 'process_node.cc', 'process_node_faults.cc', 'arch/call_handler.cc',
+  'host.cc', 'manifest.cc', 'process_node.cc', 'process_node_faults.cc', 'process_node_files.cc', 'arch/call_handler.cc',
   'calls/aio.cc', 'calls/call_filter.cc', 'calls/call_table.cc', 'calls/call_text.cc', 'calls/call_trace.cc', 'calls/closing.cc',
   'calls/disk.cc', 'calls/files.cc',
   'calls/futex.cc', 'calls/go_runtime.cc', 'calls/handled_calls.cc',
@@ -32,7 +32,7 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'pauses/pause_audit.cc', 'pauses/pause_hits.cc', 'pauses/pause_watch.cc', 'pauses/python_coverage.cc',
   'pauses/python_lines.cc', 'pauses/runner_start.cc', 'pauses/sharing.cc',
   'disk/blocks.cc', 'disk/change_log.cc', 'disk/disk.cc', 'disk/file_content.cc', 'disk/file_damage.cc', 'disk/power_failure.cc',
-  'files/cgroup_files.cc', 'files/file_status.cc', 'files/project_files.cc', 'files/system_files.cc',
+  'files/cgroup_files.cc', 'files/file_status.cc', 'files/project_files.cc', 'files/steady_files.cc', 'files/system_files.cc',
   'files/constant_files.cc', 'files/files_in_use.cc', 'files/given_files.cc', 'files/mount_plan.cc', 'files/name_files.cc', 'files/paths.cc', 'files/private_files.cc',
   'files/reserved_room.cc', 'files/runtime_directories.cc', 'files/sealed_files.cc', 'files/socket_tables.cc', 'files/test_reports.cc',
   'source/dwarf_index.cc', 'source/go_lines.cc', 'source/native_code.cc', 'source/python_frames.cc', 'source/python_runtime.cc', 'source/source_finder.cc',

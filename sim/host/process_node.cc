@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <cstring>
-#include <filesystem>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -23,11 +22,11 @@
 #include "sim/host/compute/endless_loop.h"
 #include "sim/host/compute/watchdog.h"
 #include "sim/host/files/cgroup_files.h"
-#include "sim/host/files/given_files.h"
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/project_files.h"
 #include "sim/host/files/reserved_room.h"
+#include "sim/host/files/steady_files.h"
 #include "sim/host/files/test_reports.h"
 #include "sim/host/host.h"
 #include "sim/host/machine/drawn_machine.h"
@@ -128,6 +127,7 @@ SandboxConfig ProcessNode::SandboxOfSpec() const {
     sandbox.host_name = spec_.container->host_name;
   }
   sandbox.command = spec_.command;
+  sandbox.project = spec_.project;
   sandbox.relocation = config_.relocation;
   sandbox.is_unprivileged = spec_.is_unprivileged;
   sandbox.has_fault_command = spec_.command.has_value() && config_.nodes.size() > 1;
@@ -222,16 +222,14 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   node.private_files = spawned->losses.empty() || spec_.container.has_value();
   node.has_index_copies = node.private_files && !spec_.container.has_value();
   for (const std::string& loss : spawned->losses) node.FindLeak("surroundings", "surroundings", {{"loss", loss}});
-  node.NoteOpened(spec_.program.bin);
-  if (!spec_.program.interpreter.empty()) node.NoteOpened(spec_.program.interpreter[0]);
+  NoteOpened(node, spec_.program.bin);
+  if (!spec_.program.interpreter.empty()) NoteOpened(node, spec_.program.interpreter[0]);
   Adopt(node, spawned->main);
   FindPrivateDevices(node, OwnPlaces());
+  if (!spec_.container.has_value()) FindProjectDevices();
   if (spec_.command.has_value()) PrepareCommand();
   NoteMounts(node, sandbox.mount_sources);
-  if (files == Files::kKept) return absl::OkStatus();
-  const bool has_own_directory = spec_.command.has_value() && node.private_files;
-  const std::string& directory = has_own_directory ? spec_.command->directory : node.directory;
-  return CopyGivenFiles(node, absl::StrCat("/proc/", node.stub, "/root", directory));
+  return files == Files::kKept ? absl::OkStatus() : AddFirstFiles();
 }
 
 SnapshotSubject ProcessNode::AsSnapshotSubject() {
@@ -243,7 +241,6 @@ SnapshotSubject ProcessNode::AsSnapshotSubject() {
 void ProcessNode::StartFileClock() {
   NodeState& node = *state_;
   node.file_clock->real_start = EarliestFileTime(created_at_);
-  if (!spec_.container.has_value() && !spec_.command.has_value()) return;
   node.file_clock->project_time = ProjectTime(real_time_);
   NoteVirtualTime(node, node.file_clock->project_time);
   if (!spec_.container.has_value()) return;
@@ -253,8 +250,6 @@ void ProcessNode::StartFileClock() {
 }
 
 void ProcessNode::PrepareCommand() {
-  const uint64_t project = DeviceAt(*state_, spec_.command->directory);
-  if (IsLayered(*state_, project)) state_->project_devices[project] = std::nullopt;
   if (spec_.role == NodeRole::kClient) return;
   state_->main->descriptors->stdin_moved = true;
   // Cheap clock reads and leads keep messages in place. A command sends none, and a test may measure itself.
@@ -274,25 +269,6 @@ int64_t ProcessNode::LimitCommand(int64_t next) {
   node.Find(kind, kind, {{"now_ns", is_deadlock ? node.now() : limit}, {"threads", WaitingThreads(node)}}, true);
   node.death = KilledByUs();
   return kNever;
-}
-
-std::vector<std::string> ProcessNode::OwnPlaces() const {
-  std::vector<std::string> own = {state_->directory, kProcessorDirectory, kInterfaceDirectory};
-  if (spec_.container.has_value()) {
-    own.insert(own.end(), {"/", "/dev", "/dev/shm", kCgroupDirectory});
-    for (const Mount& mount : spec_.container->mounts) own.push_back(mount.target);
-    return own;
-  }
-  own.emplace_back(kIndexCopies);
-  for (const PrivateDirectory& directory : PrivateDirectories()) own.emplace_back(directory.path);
-  const MountPlan& mounts = PlanMounts(spec_.program, config_.allow_network, spec_.command, config_.relocation);
-  for (const MountThrough& through : mounts.through) {
-    if (through.how != MountThrough::How::kCopyOnWrite) continue;
-    own.push_back(through.path);
-    // A recorded path may cover the real one.
-    if (std::string shown = config_.relocation.ToShown(through.path); shown != through.path) own.push_back(shown);
-  }
-  return own;
 }
 
 StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inbox, LocalInstant until) {
@@ -534,40 +510,6 @@ void ProcessNode::Observe() {
   observed_->opened.insert(state_->opened.begin(), state_->opened.end());
 }
 
-// Copies what the node left in its private directories, which end with it. A link, a pipe or a file that cannot be
-// read is left out.
-void ProcessNode::KeepFiles() {
-  namespace fs = std::filesystem;
-  if (spec_.last_files != nullptr && state_->stub != 0) {
-    *spec_.last_files = ArchiveOf(absl::StrCat("/proc/", state_->stub, "/root", state_->directory));
-  }
-  if (config_.keep_files.empty() || state_->stub == 0) return;
-  // Where it is not the only one in /tmp, what is elsewhere may be another's.
-  const bool alone = state_->directory == kNodeDirectory;
-  std::vector<std::string> places;
-  for (const PrivateDirectory& directory : PrivateDirectories()) places.emplace_back(directory.path);
-  if (!alone) places = {kNodeDirectory};
-  if (spec_.container.has_value()) places = DataOf(*spec_.container);
-  for (const std::string& place : places) {
-    std::error_code error;
-    const fs::path inside = absl::StrCat("/proc/", state_->stub, "/root", alone ? place : state_->directory);
-    for (fs::recursive_directory_iterator at(inside, fs::directory_options::skip_permission_denied, error), end;
-         !error && at != end; at.increment(error)) {
-      std::error_code ignored;
-      struct stat status;
-      if (lstat(at->path().c_str(), &status) != 0) continue;
-      // What packages have put there is the machine's.
-      const bool own = !alone || state_->private_devices.count(status.st_dev) != 0;
-      if (S_ISDIR(status.st_mode) && !own) at.disable_recursion_pending();
-      if (!S_ISREG(status.st_mode) || (alone && status.st_dev != state_->volume_device)) continue;
-      const fs::path to = fs::path(config_.keep_files) / spec_.name / fs::path(place).relative_path() /
-                          at->path().lexically_relative(inside);  // links there lead elsewhere for us
-      fs::create_directories(to.parent_path(), ignored);
-      fs::copy_file(at->path(), to, fs::copy_options::overwrite_existing, ignored);
-    }
-  }
-}
-
 // The pids of a frozen node are stale, and may belong to other processes by now.
 void ProcessNode::DiscardIfFrozen() {
   if (state_ != nullptr && state_->stub == 0) state_.reset();
@@ -580,6 +522,7 @@ void ProcessNode::Release() {
   KeepFiles();
   kept_ = KeepFileNumbers(*state_);
   volume_device_ = state_->volume_device;
+  view_device_ = state_->view_device;
   KillAll(*state_);
   if (state_->stub != 0) {
     SpawnedNode spawned;

@@ -76,6 +76,11 @@ class ProcessNode : public Node, public Machine {
   void ApplyProcessFault(const ProcessFault& fault);
   void StartFileClock();
   void PrepareCommand();
+  const MountPlan& Mounts() const;
+  void FindProjectDevices();
+  // A path that leads to the changes of the node in its view of the project.
+  std::string ChangesOfView() const;
+  absl::Status AddFirstFiles();
   bool HasOwnDate() const { return spec_.command.has_value() && spec_.command->date.has_value(); }
   bool DrawsMachine() const { return config_.machine.has_value() && config_.Pauses(spec_); }
   void ChooseMachine();
@@ -107,6 +112,7 @@ class ProcessNode : public Node, public Machine {
   ScopedFd volume_;         // holds the node's files, beyond its end
   KeptFiles kept_;          // what was known of them at its end
   uint64_t volume_device_ = 0;
+  uint64_t view_device_ = 0;
   std::unique_ptr<Disk> disk_;  // where the run's faults strike its files
   int first_pid_ = 0;           // as in SandboxConfig
   uint32_t power_failures_ = 0;

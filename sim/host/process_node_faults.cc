@@ -7,6 +7,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "sim/host/calls/process.h"
 #include "sim/host/calls/signal.h"
 #include "sim/host/disk/file_damage.h"
@@ -49,10 +50,12 @@ void ProcessNode::LoseUnsynced(int64_t now, StepResult* result) {
   const PowerLoss loss = disk_->LosePower(now);
   ClearMemoryFiles();
   for (const auto& [before, after] : loss.made_again) {
-    const auto known = kept_.files.find({volume_device_, before});
-    if (known == kept_.files.end()) continue;
-    const PrivateFile file = known->second;
-    kept_.files[{volume_device_, after}] = file;
+    for (const uint64_t device : {volume_device_, view_device_}) {
+      const auto known = kept_.files.find({device, before});
+      if (known == kept_.files.end()) continue;
+      const PrivateFile file = known->second;
+      kept_.files[{device, after}] = file;
+    }
   }
   if (loss.lost.empty()) return;
   result->findings.push_back({"power", Json::ObjectOf({{"what", "power"}, {"lost", loss.lost}})});
@@ -73,7 +76,7 @@ std::vector<NodeFinding> ProcessNode::SetDiskFault(DiskFault fault, uint64_t cha
   const std::string volume = absl::StrCat("/proc/self/fd/", volume_.get());
   std::vector<std::string> places = {kNodeDirectory, "/var-lib"};
   if (spec_.container.has_value()) places = DataOf(*spec_.container);
-  std::optional<Json> flipped;
+  std::optional<Json> flipped = view_device_ == 0 ? std::nullopt : FlipBit(ChangesOfView(), chance);
   for (const std::string& place : places) {
     if (!flipped.has_value()) flipped = FlipBit(volume + place, chance);
   }
@@ -84,8 +87,12 @@ std::vector<NodeFinding> ProcessNode::SetDiskFault(DiskFault fault, uint64_t cha
 
 std::optional<Json> ProcessNode::DamageFile(const FileDamage& damage) {
   if (disk_ == nullptr || !volume_.valid()) return std::nullopt;
-  const std::filesystem::path directory = spec_.container.has_value() ? spec_.container->directory : kNodeDirectory;
+  const std::filesystem::path directory = spec_.container.has_value() ? spec_.container->directory
+                                          : view_device_ != 0         ? spec_.project.directory
+                                                                      : kNodeDirectory;
   std::string path = (directory / damage.path).lexically_normal();
+  const std::string view = view_device_ == 0 ? "" : config_.relocation.ToShown(Mounts().view);
+  if (Project(view).Contains(path)) path = Concat(kViewLayer, path.substr(view.size()));
   for (const PrivateDirectory& each : PrivateDirectories()) {
     if (spec_.container.has_value() || !path.starts_with(Concat(each.path, "/"))) continue;
     path = Concat(PlaceOnVolume(each), path.substr(std::string_view(each.path).size()));

@@ -49,6 +49,15 @@ struct UserCommand {
   bool operator==(const UserCommand& other) const = default;
 };
 
+// The user's project, which a node sees copy-on-write. Paths are absolute.
+struct ProjectView {
+  std::string root = {};                 // empty: only the program's directory
+  std::string directory = {};            // a server starts there, and disk faults affect its writes; empty: neither
+  std::vector<std::string> hidden = {};  // directories that such a server finds empty
+
+  auto operator<=>(const ProjectView& other) const = default;
+};
+
 struct NodeSpec {
   std::string name = {};
   NodeRole role = NodeRole::kServer;
@@ -64,6 +73,7 @@ struct NodeSpec {
   std::shared_ptr<std::string> last_files = {};
   // The version that an upgrade switches to; nullptr: none.
   std::shared_ptr<const NodeSpec> upgrade = {};
+  ProjectView project = {};  // a container has its mounts instead
 
   bool operator==(const NodeSpec& other) const = default;  // compares pointers by address
 };
@@ -71,7 +81,9 @@ struct NodeSpec {
 // False for clients and for the user's test command.
 inline bool IsServer(const NodeSpec& spec) { return spec.role == NodeRole::kServer && !spec.command.has_value(); }
 
-// The user's directory, if the node runs in a copy of it. Otherwise empty.
-inline std::string ProjectOf(const NodeSpec& spec) { return spec.command.has_value() ? spec.command->directory : ""; }
+// Empty for a container.
+inline std::string ProjectOf(const NodeSpec& spec) {
+  return spec.project.root.empty() && spec.command.has_value() ? spec.command->directory : spec.project.root;
+}
 
 }  // namespace gyre

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/input_watch.h"
 #include "sim/base/utf8.h"
 
 namespace gyre {
@@ -74,6 +75,8 @@ void Console::PrintRaw(std::string_view text) const {
 }
 
 void Console::Complain(std::string_view sentence) const {
+  // The changed file may have caused this error, and main reports that file.
+  if (!ChangedInput().empty()) return;
   const std::string text = Concat("gyre: ", sentence, "\n");
   const std::string line = WithoutWorkflowCommands(error_columns == 0 ? text : WrapProse(text, error_columns));
   std::fwrite(line.data(), 1, line.size(), err);

@@ -5,6 +5,7 @@
 
 #include <initializer_list>
 
+#include "sim/base/input_watch.h"
 #include "tools/base/exit_status.h"
 
 namespace gyre {
@@ -28,5 +29,9 @@ void CatchInterrupts() {
 }
 
 const volatile int* InterruptFlag() { return &asked; }
+
+bool Interrupted() { return asked != 0 || !ChangedInput().empty(); }
+
+ExitStatus StatusOfInterrupt() { return ChangedInput().empty() ? ExitStatus::kInterrupted : ExitStatus::kUsage; }
 
 }  // namespace gyre

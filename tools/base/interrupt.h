@@ -2,11 +2,16 @@
 // (nodes die with it: PTRACE_O_EXITKILL). Process-wide; install once, from the main thread.
 #pragma once
 
+#include "tools/base/exit_status.h"
+
 namespace gyre {
 
 void CatchInterrupts();
 // Non-zero once asked to end: the flag that RunSurroundings::interrupted points to.
 const volatile int* InterruptFlag();
-inline bool Interrupted() { return *InterruptFlag() != 0; }
+// Also true once a file that runs read has changed (sim/base/input_watch.h).
+bool Interrupted();
+// REQUIRES: Interrupted().
+ExitStatus StatusOfInterrupt();
 
 }  // namespace gyre

@@ -116,8 +116,8 @@ Each node behaves like a separate machine:
                port. Other nodes are reachable by name (n0:8080) if they listen
                on 0.0.0.0. No other host is reachable.
   files        The working directory is private, starts empty, and survives a
-               kill. --files copies files into it. Absolute paths lead to this
-               machine's files, except in /tmp, /run and /var.
+               kill. With `--files .` it shows your project. Absolute paths lead
+               to this machine's files, except in /tmp, /run and /var.
   environment  Nodes do not inherit your environment variables. --env NAME
                passes one on, and --env NAME=VALUE sets one.
 

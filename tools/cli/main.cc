@@ -8,9 +8,12 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "sim/base/input_watch.h"
+#include "sim/base/project.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
 #include "tools/run/cores.h"
+#include "tools/run/secrets.h"
 
 namespace {
 
@@ -38,6 +41,14 @@ size_t ColumnsOf(int fd, size_t otherwise) {
   return std::clamp<size_t>(size.ws_col, 40, 120);
 }
 
+gyre::Words WordsOf(int argc, char** argv) {
+  const gyre::Project project = gyre::Project::Around(".");
+  gyre::Words words;
+  for (int i = 1; i < argc; ++i) words.push_back(project.WithRealPaths(argv[i]));
+  gyre::NoteTypedSecrets(words);
+  return words;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -51,7 +62,15 @@ int main(int argc, char** argv) {
   const char* terminal = std::getenv("TERM");
   const bool dumb = terminal == nullptr || std::string_view(terminal) == "dumb";
   console.colour = isatty(STDOUT_FILENO) != 0 && !dumb && std::getenv("NO_COLOR") == nullptr;
-  gyre::ExitStatus status = gyre::RunCommand(gyre::Words(argv + 1, argv + argc), console);
+  gyre::WatchInputs();
+  gyre::ExitStatus status = gyre::RunCommand(WordsOf(argc, argv), console);
+  if (const std::string changed = gyre::ChangedInput(); !changed.empty()) {
+    gyre::WatchInputs();
+    console.Complain(gyre::EscapeForTerminal(changed) +
+                     " changed while gyre ran, so gyre stopped. Results so far are for the old content. Run the "
+                     "command again.");
+    status = gyre::ExitStatus::kUsage;
+  }
   if (HasLostOutput()) {
     console.Complain("The output is incomplete: cannot write to stdout. Is the disk full?");
     if (status == gyre::ExitStatus::kValid) status = gyre::ExitStatus::kUsage;

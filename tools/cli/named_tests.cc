@@ -247,6 +247,15 @@ Words WithoutFaultOptions(const Words& words) {
                              "seeds-per-start", "upgrade-from"});
 }
 
+std::string DefinitionOf(const std::string& name) {
+  if (name.empty()) return "";
+  for (const NamedTest& test : ReadNamedTests().value_or(std::vector<NamedTest>())) {
+    if (test.name == name)
+      return DigestOf(absl::StrJoin(CommandLineOf(test, SpecsOf("test"), {}), "\n")).Hex().substr(0, 8);
+  }
+  return "";
+}
+
 FoundBy FoundByOf(std::string_view command, const OtherWords& words) {
   FoundBy by;
   std::error_code ignored;
@@ -260,6 +269,7 @@ FoundBy FoundByOf(std::string_view command, const OtherWords& words) {
     if (!of_sweep.contains(name)) dropped.push_back(name);
   }
   by.words = WordsOfTest(by.words, dropped);
+  by.definition = DefinitionOf(by.test);
   return by;
 }
 

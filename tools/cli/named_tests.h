@@ -37,6 +37,8 @@ Words WordsOfTest(const Words& words, const std::vector<std::string>& dropped);
 
 Words WithoutFaultOptions(const Words& words);
 
+// As in FoundBy. Empty if the test does not exist.
+std::string DefinitionOf(const std::string& name);
 // REQUIRES: TakeNamedTest has not changed `words` yet.
 FoundBy FoundByOf(std::string_view command, const OtherWords& words);
 

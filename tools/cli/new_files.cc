@@ -154,6 +154,7 @@ WorkloadSample MakeWorkloadSample(std::string_view language, const std::string& 
   if (project == nullptr) {
     keys +=
         "serve = \"$dir/seatd.py 8000\"\n"
+        "files = [\".\"]           # the server starts in a private copy of this directory\n"
         "nemesis = [\"standard\"]  # faults that need no operator: `gyre help faults`\n"
         "time-limit = 10         # seconds of virtual time for each seed\n"
         "longest-outage = 300    # seconds that a fault may add, to outlast timeouts\n"

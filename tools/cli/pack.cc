@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
@@ -18,7 +19,6 @@
 #include "tools/pack/overlay.h"
 #include "tools/pack/pack_writer.h"
 #include "tools/run/pack_root.h"
-#include "tools/run/project.h"
 #include "tools/run/run_files.h"
 #include "tools/run/upgrade.h"
 #include "tools/search/cause/cause.h"
@@ -69,6 +69,10 @@ class Packer {
     if (!config.ok()) return config.status();
     if (recorded.record.result.digest.empty() || config->allow_network) {
       return absl::FailedPreconditionError("This run cannot be packed, because it was cut short or used the network.");
+    }
+    if (IsKeptOverlay(config->pack)) {
+      return absl::FailedPreconditionError(
+          "This run mixes a pack with your files. Run `gyre save DIR FILE`, and pack FILE.");
     }
     FileAccessRecorder recorder;
     StoredRunOptions options;
@@ -239,7 +243,7 @@ class Packer {
     std::vector<std::string> needed = FilesWith(PackedFile::Content::kNeeded);
     needed.insert(needed.end(), needed_variables_.begin(), needed_variables_.end());
     std::vector<std::string> own = FilesWith(PackedFile::Content::kShareable);
-    std::erase_if(own, IsSystem);
+    std::erase_if(own, [&](const std::string& file) { return Project(record_.origin->project).IsSystem(file); });
     std::vector<std::string> blank;
     std::string secrets;
     for (const std::string& file : FilesWith(PackedFile::Content::kBlank)) {

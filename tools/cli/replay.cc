@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "sim/base/text_file.h"
 #include "sim/host/run_addresses.h"
 #include "tools/base/interrupt.h"
@@ -22,9 +23,11 @@
 #include "tools/explain/variant_text.h"
 #include "tools/pack/overlay.h"
 #include "tools/resolve/interpreter.h"
+#include "tools/resolve/printed_command.h"
 #include "tools/resolve/run_options.h"
 #include "tools/resolve/stack.h"
 #include "tools/run/run_files.h"
+#include "tools/store/private_variables.h"
 #include "tools/store/recorded.h"
 #include "tools/store/seed_directory.h"
 #include "tools/store/store.h"
@@ -47,7 +50,7 @@ struct ReplayOptions {
                                                          .takes = "A,B",
                                                          .help = "Run the images in these archives instead"});
   bool as_recorded = Option(&as_recorded, false, {.name = "as-recorded",
-                                                  .help = "Use the recorded images and services"});
+                                                  .help = "Use the recorded services, images and date"});
   std::string keep_files = Option(&keep_files, "", {.name = "keep-files",
                                                     .takes = "DIR",
                                                     .help = "Copy the nodes' files to DIR when the run stops"});
@@ -91,17 +94,16 @@ absl::Status CheckProgram(const Program& program) {
 StackOfReplay StackOf(const ReplayOptions& flags) { return {flags.images, flags.as_recorded, flags.bisect}; }
 
 // The run to do: the recorded one with what the command line changes.
-absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<ReplayOptions>& line,
+absl::StatusOr<RunConfig> Changed(const Recorded& recorded, const CommandLine<ReplayOptions>& line,
                                   const Console& console) {
   const ReplayOptions& flags = line.options;
   const StackOfReplay stack = StackOf(flags);
   const bool replaces_program = !flags.bin.empty() || line.has_program_arguments;
-  if (absl::Status status = CheckReplayOptions(recorded.config, stack, replaces_program); !status.ok()) return status;
+  if (absl::Status status = CheckReplayOptions(recorded.record.config, stack, replaces_program); !status.ok()) {
+    return status;
+  }
   std::vector<std::string> fallbacks;
-  absl::StatusOr<RunConfig> current = ConfigOfReplay(recorded.config, stack, &fallbacks);
-  const bool follows_test =
-      IsSeedFile(line.positional[0]) && flags.bin.empty() && !flags.as_recorded && fallbacks.empty();
-  if (current.ok() && follows_test) current = WithCurrentTest(*std::move(current));
+  absl::StatusOr<RunConfig> current = CurrentRunOf(recorded, stack, !flags.bin.empty(), &fallbacks);
   if (!current.ok()) return current;
   for (const std::string& note : fallbacks) console.Complain(note);
   RunConfig config = *std::move(current);
@@ -189,7 +191,7 @@ class Replay {
     if (absl::Status status = CheckPaths(flags_, place_); !status.ok()) return Refuse(status, ExitStatus::kUsage);
     const absl::StatusOr<Recorded> recorded = ReadRecorded(place_, flags_.project);
     if (!recorded.ok()) return Refuse(recorded.status(), ExitStatus::kUsage);
-    absl::StatusOr<RunConfig> config = Changed(recorded->record, line_, console_);
+    absl::StatusOr<RunConfig> config = Changed(*recorded, line_, console_);
     if (!config.ok()) return Refuse(config.status(), Cannot());
     if (!flags_.strace.empty()) {
       const absl::Status status = CheckIsNode("--strace", flags_.strace, NodeNames(config->nodes));
@@ -208,14 +210,17 @@ class Replay {
 
   absl::Status LayOverPack(const RunRecord& recorded, RunConfig* config) {
     if (config->pack.empty() || (flags_.bin.empty() && flags_.project.empty())) return absl::OkStatus();
-    if (!flags_.store.empty()) return absl::InvalidArgumentError("--store does not apply to a pack with new files.");
+    const absl::StatusOr<std::string> project = flags_.project.empty() ? "" : CheckoutForRun(recorded, flags_.project);
+    if (!project.ok()) return project.status();
+    if (!project->empty()) TakeBlanksFromCaller(config);
     const absl::StatusOr<std::string> bin = flags_.bin.empty() ? "" : ResolveBin(flags_.bin);
     if (!bin.ok()) return bin.status();
-    absl::StatusOr<OwnedDirectory> overlay = OverlayPack(recorded, flags_.project, *bin);
+    absl::StatusOr<OwnedDirectory> overlay = OverlayPack(recorded, *project, *bin);
     if (!overlay.ok()) return overlay.status();
-    config->pack = overlay->path();
     overlay_ = *std::move(overlay);
-    return absl::OkStatus();
+    const absl::StatusOr<std::string> path = flags_.store.empty() ? overlay_->path() : KeepOverlay(config->pack, &*overlay_);
+    if (path.ok()) config->pack = *path;
+    return path.status();
   }
 
   // Returns nullopt if a variant takes the place of the run.
@@ -304,24 +309,24 @@ class Replay {
     return status;
   }
 
-  std::string AgainCommand() const {
-    std::string command = Concat(ProgramName(), " replay ", RunWord(place_));
-    if (!flags_.bin.empty()) command += Concat(" --bin ", ShellWord(flags_.bin));
-    if (!flags_.images.empty()) command += Concat(" --images ", ShellWord(absl::StrJoin(flags_.images, ",")));
-    if (!flags_.project.empty()) command += Concat(" --project ", ShellWord(flags_.project));
-    if (flags_.as_recorded) command += " --as-recorded";
-    if (line_.has_program_arguments) command += " --";
-    for (const std::string& arg : line_.program_arguments) command += Concat(" ", ShellWord(arg));
-    return command;
+  std::string AgainCommand(const RunConfig& config) const {
+    PrintedCommand command(config, RealPathOf("."));
+    command.AddGyre(Concat("replay ", RunWord(place_)));
+    if (!flags_.bin.empty()) command.Add({"--bin", flags_.bin});
+    if (!flags_.images.empty()) command.Add({"--images", absl::StrJoin(flags_.images, ",")});
+    if (!flags_.project.empty()) command.Add({"--project", flags_.project});
+    if (flags_.as_recorded) command.Add({"--as-recorded"});
+    if (line_.has_program_arguments) command.Add({"--"}).Add(line_.program_arguments);
+    return command.Text();
   }
 
   // Without it `gyre explain` would tell of an older run.
-  std::string KeepCommand() const {
-    std::string command = Concat(ProgramName(), " replay");
-    for (const std::string& word : AppendOptions(line_.typed, {"--store", DefaultStore()})) {
-      command += Concat(" ", ShellWord(word));
-    }
-    return command;
+  std::string KeepCommand(const RunConfig& config) const {
+    Words words = AppendOptions(line_.typed, {"--store", DefaultStore()});
+    // That directory exists now, which a second replay would reject.
+    const auto kept = std::ranges::find_if(words, [](const auto& word) { return word.starts_with("--keep-files"); });
+    if (!flags_.keep_files.empty()) words.erase(kept, kept + (*kept == "--keep-files" ? 2 : 1));
+    return PrintedCommand(config, RealPathOf(".")).AddGyre("replay").Add(words).Text();
   }
 
   StoredRunOptions OptionsFor(const std::string& directory) {
@@ -349,15 +354,18 @@ class Replay {
                     const std::string& directory) const {
     const bool forced = !flags_.override_file.empty();
     // Options cannot express the forced decisions of a seed file or a shrunk run.
-    const bool told_by_options = !recorded.expect.has_value() && config.overrides.empty() && !config.script.has_value();
-    const std::string again = told_by_options || forced || !run.record.result.store.empty() ? "" : AgainCommand();
+    const bool told_by_options = !recorded.expect.has_value() && HasShellCommand(config) && config.pack.empty();
+    const std::string again = told_by_options || forced || !run.record.result.store.empty() ? "" : AgainCommand(config);
     console_.Print(FormatResults(config, run.result, run.record.result, run.comparison, console_.colour,
-                                 {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand(), run.picture}));
+                                 {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand(config), run.picture}));
     if (!verdict_.search.has_value()) console_.Print(Unmatched(run.result));
     if (run.status == ExitStatus::kInterrupted) return run.status;
     const ReplayJudgement judgement =
         JudgeReplay(recorded.record, recorded.store, run.record, directory, forced || variant_ != nullptr);
     console_.Print(judgement.text);
+    if (!config.pack.empty() && !overlay_.has_value() && run.status == ExitStatus::kInvalid) {
+      console_.Print("This replay ran the files of a pack. To try a fix, add `--project .` in your checkout.\n");
+    }
     const std::string failing = ReportSearch(recorded, run);
     const RunSummary result = verdict_.Applied(run.record.result);
     if (Interrupted()) return ExitStatus::kInterrupted;

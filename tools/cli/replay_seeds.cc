@@ -80,8 +80,7 @@ absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay
   absl::StatusOr<Recorded> recorded = IsSeedFile(path) ? ReadRecorded(path) : ReadSeedFile(path).status();
   if (!recorded.ok()) return recorded.status();
   std::vector<std::string> notes;
-  absl::StatusOr<RunConfig> config = ConfigOfReplay(recorded->record.config, stack, &notes);
-  if (config.ok() && notes.empty()) config = WithCurrentTest(*std::move(config));
+  absl::StatusOr<RunConfig> config = CurrentRunOf(*recorded, stack, false, &notes);
   if (!config.ok()) return config.status();
   for (const Program* program : ProgramsOf(*config)) {
     if (Exists(program->bin)) continue;
@@ -246,7 +245,7 @@ ExitStatus ReplaySeeds(const std::string& directory, const ReplaySeedsOptions& o
     console.Complain(status);
     worst = Worst(worst, ExitStatus::kUsage);
   }
-  if (Interrupted()) worst = Worst(worst, ExitStatus::kInterrupted);
+  if (Interrupted()) worst = Worst(worst, StatusOfInterrupt());
   console.Print(Summary(outcomes));
   if (options.json) {
     console.PrintLines(Concat(Json::ObjectOf({{"status", static_cast<int>(worst)}, {"files", files}}).Dump(), "\n"));

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/input_watch.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
@@ -36,12 +37,6 @@ struct SaveOptions {
                                          .max = 100'000});
   JobOptions pool;
 };
-
-// The story that was given, or that of the file before, or else what the run itself says.
-const std::string& StoryOf(const SaveOptions& options, const SeedFile& before, const RunRecord& record) {
-  if (!options.story.empty()) return options.story;
-  return before.story.empty() ? record.result.text : before.story;
-}
 
 // Replaces a failing run by its scenario, and returns a note on that. The run stays as it is after an error.
 absl::StatusOr<std::string> UseScenario(const SaveOptions& options, const std::string& path, const Console& console,
@@ -107,7 +102,7 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
   if (!before.ok()) return Refuse(before.status(), console);
   CatchInterrupts();
   std::error_code ignored;  // writing the file reports it
-  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
+  if (std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored)) RefreshListings();
   const absl::StatusOr<std::string> scenario = UseScenario(options, path, console, &*seed);
   if (options.update && !scenario.ok() && !Interrupted()) {
     console.Complain(Concat(EscapeForTerminal(path), " is unchanged. ", scenario.status().message()));
@@ -119,6 +114,8 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
   const bool has_same_scenario = seed->record.config.script == before->record.config.script &&
                                  seed->record.config.faults == before->record.config.faults;
   if (!seed->failure.has_value() && has_same_scenario) seed->failure = before->failure;
+  if (options.update) seed->story = before->story;
+  if (!options.story.empty()) seed->story = options.story;
   const absl::StatusOr<std::vector<std::string>> needed = MakeShareable(&*seed, console);
   if (Interrupted()) return ExitStatus::kInterrupted;
   if (!needed.ok()) return Refuse(needed.status(), console);
@@ -127,7 +124,7 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
   const bool was_regression_test = options.update && had_failure && before->expect.valid == Validity::kValid;
   if (options.regression || was_regression_test) seed->expect = {Validity::kValid, ""};
   const bool awaits_fix = seed->expect.valid == Validity::kValid && seed->record.result.valid != Validity::kValid;
-  seed->story = StoryOf(options, options.update ? *before : *seed, seed->record);
+  if (seed->story.empty()) seed->story = seed->record.result.text;
   if (const absl::Status status = WriteSeedFile(*seed, path, options.update); !status.ok()) {
     return Refuse(status, console);
   }

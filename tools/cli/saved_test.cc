@@ -1,6 +1,7 @@
 #include "tools/cli/saved_test.h"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -11,9 +12,12 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
 #include "sim/base/scoped_fd.h"
+#include "sim/host/manifest.h"
 #include "tools/cli/named_tests.h"
 #include "tools/resolve/environment.h"
+#include "tools/resolve/provenance.h"
 #include "tools/resolve/user_command.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/search/changes.h"
@@ -21,6 +25,7 @@
 #include "tools/search/sweep/sweep_options.h"
 #include "tools/search/sweep/varied_runs.h"
 #include "tools/store/seed_file.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {
@@ -97,15 +102,23 @@ absl::StatusOr<std::pair<std::string, std::string>> PreparationOf(const RunConfi
 
 // Containers have their own way to be current (ConfigOfReplay).
 void CopyPrograms(const RunConfig& from, RunConfig* to) {
-  to->program = from.program;
-  to->files = from.files;
+  TakeServers(from, to);
   for (NodeConfig& node : to->nodes) {
     const NodeConfig* other = FindNode(from.nodes, node.name);
-    if (other != nullptr && !node.container.has_value() && !other->container.has_value()) node.program = other->program;
+    if (other == nullptr || node.container.has_value() != other->container.has_value()) continue;
+    if (!node.container.has_value()) node.program = other->program;
+    node.test = other->test;
   }
-  for (const Secret& secret : from.secrets) {
-    if (std::ranges::count(to->secrets, secret.name, &Secret::name) == 0) to->secrets.push_back(secret);
-  }
+}
+
+// The options that describe the system and its checks. All others make the scenario.
+void CopyChecksAndLimits(const RunConfig& from, RunConfig* to) {
+  const auto fields = [](auto& run) {
+    return std::tie(run.allow_network, run.availability, run.consistency_models, run.converge_within, run.cpu, run.date,
+                    run.disk, run.init_timeout, run.limits, run.lock_promise, run.max_line_bytes, run.max_messages,
+                    run.queue_order, run.recover_within, run.rpc_timeout, run.setup_timeout, run.step_wall_limit);
+  };
+  fields(*to) = fields(from);
 }
 
 // A variable that the failure needs replaces this shell's value, but not a value of gyre.toml.
@@ -120,6 +133,62 @@ void KeepNeededVariables(const RunConfig& saved, NodeConfig* node) {
       variables[name] = variable.second;
   }
   node->program->env.assign(variables.begin(), variables.end());
+}
+
+// Sets `follows_clock` if the test has the date "now".
+absl::Status FollowTest(const Recorded& recorded, RunConfig* config, bool* follows_clock,
+                        std::vector<std::string>* notes) {
+  TestShell shell(config->found_by.directory);
+  const std::string before = config->found_by.definition;
+  const std::string now = IsDirectory(config->found_by.directory) ? DefinitionOf(config->found_by.test) : "";
+  // A stored run is exact as long as its test is unchanged, and it outlives its test.
+  if (!recorded.store.empty() && (now == before || now.empty() || before.empty())) return absl::OkStatus();
+  if (ProgramsOf(*config).empty() && (now == before || before.empty())) return absl::OkStatus();
+  absl::StatusOr<CommandLine<SweepOptions>> line = shell.Resolve(*config);
+  if (!line.ok()) return line.status();
+  RunConfig& current = line->options.run.config;
+  for (NodeConfig& node : current.nodes) KeepNeededVariables(*config, &node);
+  const size_t faults = config->faults.size();
+  CopyPrograms(current, config);
+  CopyTypedCommands(current, config);
+  if (config->faults.size() < faults)
+    notes->emplace_back("The replay omits the faults of a service that the test no longer has.");
+  if (now != before && (!before.empty() || !recorded.record.is_edited)) CopyChecksAndLimits(current, config);
+  config->asked = current.asked;
+  config->keeps_clients = current.keeps_clients;
+  config->found_by.definition = now;
+  *follows_clock = current.date.has_value() && current.date->seconds == DateOfNow().seconds;
+  return CheckRun(*config);
+}
+
+// A renewed certificate is not valid at the recorded date. Whole weeks keep the weekday and the time of day. Edits
+// within a day keep the date, so that a fix meets the date of its failure.
+void MoveDatePastEdits(const RunRecord& record, RunConfig* config, std::vector<std::string>* notes) {
+  constexpr int64_t kDaySeconds = int64_t{24} * 3600;
+  constexpr int64_t kWeekSeconds = 7 * kDaySeconds;
+  const int64_t now = DateOfNow().seconds;
+  const int64_t date =
+      config->nodes[0].workspace.value_or(UserCommand()).date.value_or(config->date.value_or(Date{now}).seconds);
+  const auto is_edited_later = [&](const auto& file) {
+    struct stat status = {};
+    return stat(file.first.c_str(), &status) == 0 && status.st_mtime > date + kDaySeconds &&
+           HashOfInput(file.first) != file.second;
+  };
+  if (now <= date + kDaySeconds || std::ranges::none_of(record.manifest, is_edited_later)) return;
+  const Date moved = {date + (now - date + kWeekSeconds - 1) / kWeekSeconds * kWeekSeconds};
+  SetEarliestDate(moved, config);
+  notes->push_back(Concat("Files have changed since the recorded date, so the replay runs at ",
+                          ShowOption({}, moved).AsString(), ". --as-recorded keeps the date."));
+}
+
+// The old checkout need not have the clients or the fault file.
+void KeepOnlyServers(RunOptions* options) {
+  const bool serves = !options->serve.empty() || !options->service.empty();
+  options->config.workload = serves ? kCommandsWorkload : "echo";
+  options->client = serves ? Words{"true"} : Words();
+  options->config.nemesis = RunConfig().nemesis;
+  options->faults.clear();
+  options->upgrade_from.clear();
 }
 
 RunConfig UnshrunkRunOf(RunConfig config, uint64_t seed) {
@@ -169,15 +238,35 @@ absl::Status PrepareSeedFiles(const std::vector<std::string>& paths) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<RunConfig> WithCurrentTest(RunConfig config) {
-  if (config.found_by.test.empty() || ProgramsOf(config).empty()) return config;
-  absl::StatusOr<CommandLine<SweepOptions>> line = TestShell(config.found_by.directory).Resolve(config);
-  if (!line.ok()) return line.status();
-  RunConfig& current = line->options.run.config;
-  for (NodeConfig& node : current.nodes) KeepNeededVariables(config, &node);
-  CopyPrograms(current, &config);
-  if (absl::Status status = CheckRun(config); !status.ok()) return status;
+absl::StatusOr<RunConfig> CurrentRunOf(const Recorded& recorded, const StackOfReplay& stack, bool keeps_programs,
+                                       std::vector<std::string>* notes) {
+  absl::StatusOr<RunConfig> config = ConfigOfReplay(recorded.record.config, stack, notes);
+  if (!config.ok() || stack.is_recorded) return config;
+  bool follows_clock = WasTyped(*config, "now") || (config->machine.has_value() && !config->machine->keeps_date);
+  if (!keeps_programs && notes->empty() && config->pack.empty() && !config->found_by.test.empty()) {
+    const absl::Status status = FollowTest(recorded, &*config, &follows_clock, notes);
+    if (!status.ok()) return status;
+  }
+  if (follows_clock && config->pack.empty()) MoveDatePastEdits(recorded.record, &*config, notes);
   return config;
+}
+
+absl::StatusOr<OldVersion> VersionInCheckout(const std::string& checkout, const RunConfig& config, const Words& words) {
+  const Relocation move = MoveToCheckout(checkout);
+  const TestShell shell(move.ToReal(RealPathOf(".")));
+  FoundBy by = DefinitionOf(config.found_by.test).empty() ? FoundBy{.words = words} : config.found_by;
+  for (std::string& word : by.words) word = move.ToReal(word);
+  absl::StatusOr<CommandLine<SweepOptions>> line = shell.Parse(by);
+  if (line.ok()) KeepOnlyServers(&line->options.run);
+  const absl::Status status = line.ok() ? ResolveRun(&*line, &line->options.run, DefaultStore()) : line.status();
+  if (!status.ok())
+    return absl::Status(status.code(), Concat("--against ", ShellWord(checkout), ": ", status.message()));
+  const OldVersion old = OldVersion::OfCheckout(line->options.run.config);
+  RunConfig run = old.In(config);
+  run.project = config.project;
+  if (ConfigToJson(run) != ConfigToJson(config)) return old;
+  return absl::InvalidArgumentError(Concat("--against: the servers use no file of ", ShellWord(checkout),
+                                           ". Give another checkout, or the old program."));
 }
 
 std::vector<RunConfig> RunsOfTest(const RunConfig& replay, const StackOfReplay& stack, uint64_t count) {
@@ -189,7 +278,12 @@ std::vector<RunConfig> RunsOfTest(const RunConfig& replay, const StackOfReplay& 
     const uint64_t seed =
         i == 0 ? replay.found_by.seed.value_or(replay.seed) : kFreshSeeds + i * replay.seeds_per_start;
     RunConfig& run = runs.emplace_back(varied.ok() ? varied->At(seed) : UnshrunkRunOf(replay, seed));
-    CopyPrograms(replay, &run);
+    // The shrinker may have removed servers that these runs need.
+    RunConfig source = replay;
+    for (const NodeConfig& node : run.nodes) {
+      if (FindNode(source.nodes, node.name) == nullptr) source.nodes.push_back(node);
+    }
+    CopyPrograms(source, &run);
     run.relocation = replay.relocation;
     run.date = replay.date;
     run.found_by = replay.found_by;

@@ -7,8 +7,11 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "tools/base/command_line.h"
+#include "tools/resolve/old_version.h"
 #include "tools/resolve/stack.h"
 #include "tools/run/config.h"
+#include "tools/store/recorded.h"
 
 namespace gyre {
 
@@ -16,8 +19,13 @@ namespace gyre {
 // test `default`. A file that cannot be read is left to its replay.
 absl::Status PrepareSeedFiles(const std::vector<std::string>& paths);
 
-// The same scenario with the programs, arguments and environment variables that gyre.toml has now.
-absl::StatusOr<RunConfig> WithCurrentTest(RunConfig config);
+// The recorded scenario on the current services, programs and checks of its test. With `keeps_programs`, only the
+// containers are current. `notes` gets sentences for the user.
+absl::StatusOr<RunConfig> CurrentRunOf(const Recorded& recorded, const StackOfReplay& stack, bool keeps_programs,
+                                       std::vector<std::string>* notes);
+
+// The servers of the run's test as another checkout defines them. `words` stand in for a test that it lacks.
+absl::StatusOr<OldVersion> VersionInCheckout(const std::string& checkout, const RunConfig& config, const Words& words);
 
 // The run as the test made it before any shrinking, followed by `count` fresh seeds. All have the programs of `replay`.
 // If the test is unknown, as in a pack, the options of `replay` stand in for it.

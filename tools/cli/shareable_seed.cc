@@ -6,8 +6,10 @@
 #include <set>
 #include <utility>
 
+#include "sim/base/file.h"
 #include "tools/base/interrupt.h"
 #include "tools/cli/needed_inputs.h"
+#include "tools/cli/text_files.h"
 #include "tools/pack/pack_contents.h"
 #include "tools/resolve/provenance.h"
 #include "tools/run/script_json.h"
@@ -61,9 +63,26 @@ std::set<std::string> UnusedVariablesOf(const RunConfig& config, const RunSummar
   return found.ok() ? absent(found->is_needed) : std::set<std::string>();
 }
 
-bool HasReadPrivateFile(const RunRecord& record, const FileAccesses& accesses) {
-  return std::ranges::any_of(CollectContents(record, accesses, {}),
-                             [](const auto& file) { return file.second.content == PackedFile::Content::kBlank; });
+// A pack does not store these files, but a program's output may depend on them.
+bool IsHarmless(const std::string& path, const PackedFile& file) {
+  // The C library and OpenSSL read these settings for almost any program.
+  constexpr std::string_view kSettings[] = {
+      "/etc/crypto-policies",     "/etc/gai.conf", "/etc/host.conf",      "/etc/mime.types",
+      "/etc/pki/tls/openssl.cnf", "/etc/services", "/etc/ssl/openssl.cnf"};
+  if (std::ranges::any_of(kSettings, [&](std::string_view each) { return IsAtOrBelow(path, each); }))
+    return !file.looks_secret;
+  // `gyre new` copies the libraries into a project, where they may not be committed yet.
+  return std::ranges::any_of(TextFiles(), [&](const TextFile& own) {
+    return std::ssize(own.text) == file.status.st_size && own.text == ReadFile(path).value_or("");
+  });
+}
+
+// Empty if the run has read none.
+std::string PrivateFileOf(const RunRecord& record, const FileAccesses& accesses) {
+  for (const auto& [path, file] : CollectContents(record, accesses, {})) {
+    if (file.content == PackedFile::Content::kBlank && !IsHarmless(path, file)) return path;
+  }
+  return "";
 }
 
 // `blanked` is the replay without any private input, or nullptr if there is none.
@@ -87,7 +106,7 @@ absl::StatusOr<std::vector<std::string>> MakeShareable(SeedFile* seed, const Con
   const absl::StatusOr<RunConfig> runnable = WithSecrets(record.config);
   RunConfig config = runnable.value_or(record.config);
   const std::vector<PrivateVariable> variables =
-      TakePrivateVariables(record.origin.has_value() ? record.origin->project : ProjectOfRun(config), &config);
+      TakePrivateVariables(record.origin.has_value() ? record.origin->project : ProjectOfRun(config).root(), &config);
   FileAccessRecorder files;
   const auto replay = [&](const std::vector<bool>& is_real) {
     const bool is_all_blank = std::ranges::count(is_real, true) == 0;
@@ -121,8 +140,13 @@ absl::StatusOr<std::vector<std::string>> MakeShareable(SeedFile* seed, const Con
   absl::StatusOr<RunConfig> blanked = WithBlanks(WithoutShell(config, unused), blank, BlankForm::kRestorable);
   if (!blanked.ok()) return blanked.status();
   record.config = *std::move(blanked);
-  const bool may_quote =
-      found.ok() && std::ranges::count(is_needed, true) == 0 && !HasReadPrivateFile(found->run.record, files.Finish());
+  const bool needs_no_variable = found.ok() && std::ranges::count(is_needed, true) == 0;
+  const std::string file = needs_no_variable ? PrivateFileOf(found->run.record, files.Finish()) : "";
+  const bool may_quote = needs_no_variable && file.empty();
+  if (!file.empty() && seed->story.empty() && record.result.valid == Validity::kInvalid) {
+    console.Print(Concat("The seed file does not quote the failure, because the run read the uncommitted file ",
+                         ShellWord(file.substr(file.rfind('/') + 1)), ". --story adds a description.\n"));
+  }
   KeepSharedText(may_quote ? &found->run.record.result : nullptr, seed);
   return needed;
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/base/concat.h"
+#include "sim/base/input_watch.h"
 #include "tools/base/console.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/told_run.h"
@@ -61,25 +62,6 @@ std::string JournalIn(const std::string& directory, const RunResult& result) {
   return directory.empty() || !result.files.ok() ? "" : Concat(directory, "/", kJournalFile);
 }
 
-// A line for each file of the nodes that was written to after `start`. Hashes alone do not tell: they are taken at the
-// end of a run, so a change during the first is in both.
-std::string FilesChangedSince(const timespec& start, const RunResult& first, const RunResult& second) {
-  std::map<std::string, std::set<std::string>> hashes;
-  for (const RunResult* result : {&first, &second}) {
-    for (const auto& [path, hash] : result->manifest) hashes[path].insert(hash);
-  }
-  std::string text;
-  for (const auto& [path, seen] : hashes) {
-    struct stat status = {};
-    const bool is_newer =
-        stat(path.c_str(), &status) != 0 ||
-        std::pair(status.st_ctim.tv_sec, status.st_ctim.tv_nsec) > std::pair(start.tv_sec, start.tv_nsec);
-    if ((is_newer && !S_ISDIR(status.st_mode)) || seen.size() > 1)
-      text += Concat("Changed during the two runs: ", EscapeForTerminal(path), "\n");
-  }
-  return text;
-}
-
 // The second run, different on purpose, compared with the first.
 absl::StatusOr<Comparison> DoubleCheck(const RunConfig& config, const StoredRunOptions& options,
                                        const StoredRun& first, const timespec& start) {
@@ -103,9 +85,8 @@ absl::StatusOr<Comparison> DoubleCheck(const RunConfig& config, const StoredRunO
   a.reports = &first.result.nodes;
   b.reports = &result->nodes;
   Comparison comparison = Compare(a, b);
-  if (!comparison.digest_equal || !comparison.calls_equal) {
-    comparison.text.insert(0, FilesChangedSince(start, first.result, *result));
-  }
+  if (!comparison.digest_equal || !comparison.calls_equal) CheckMinorInputs(start);
+  if (!ChangedInput().empty()) return absl::FailedPreconditionError("A file changed between the two runs.");
   return comparison;
 }
 

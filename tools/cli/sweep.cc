@@ -17,6 +17,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/input_watch.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
@@ -74,6 +75,7 @@ class Sweep {
         pool_(options.pool.count(),
               [this](uint64_t seed, int core) { return RunInChild(seed, core); }) {
     report_.coverage().Expect(options.run.config);
+    if (old.has_value()) report_.SetUncompared(old->UncomparedIn(options.run.config));
   }
 
   SweepEnd RunAll() {
@@ -102,11 +104,8 @@ class Sweep {
       failure = FinishInOrder(kMostHeldBack * options_.run.config.seeds_per_start);
     }
     if (failure.ok()) failure = FinishInOrder(0);
-    // A program that is being written cannot be started, and a changed one cancels the rest of a block.
-    const bool is_cut_short = !failure.ok() || (pool_.idle() && !places_.empty());
     lacks_time_ = lacks_time_ || (pool_.idle() && !places_.empty() && TimeIsOver());
     if (Interrupted() || EnoughFailures()) lacks_time_ = false;
-    if (const absl::Status changed = ProgramsUnchanged(); is_cut_short && !changed.ok()) failure = changed;
     end_.status = End(failure);
     end_.exercised = report_.coverage().ToJson();
     return end_;
@@ -116,11 +115,6 @@ class Sweep {
   bool TimeIsOver() const {
     return options_.time_budget.has_value() &&
            Clock::now() - start_ >= std::chrono::nanoseconds(options_.time_budget->ns());
-  }
-
-  absl::Status ProgramsUnchanged() const {
-    const absl::Status status = program_.Unchanged();
-    return status.ok() ? old_program_.Unchanged() : status;
   }
 
   // Opens the files. --out is truncated, so it comes last; it also gets the results of seeds that were done before.
@@ -141,7 +135,7 @@ class Sweep {
       if (outcome.seed < seeds.first || outcome.seed > seeds.last) return;
       known_.insert(outcome.seed);
       outcome.summary.is_varied = runs_.varies();  // earlier releases did not record it
-      if (IsFailure(outcome)) outcome.command = RelativeShellCommand(runs_.At(outcome.seed));
+      if (IsFailure(outcome)) outcome.command = ShellCommand(runs_.At(outcome.seed));
       report_.Add(outcome);
       if (IsNewFailure(outcome)) end_.AddFailure(outcome);
       Record(outcome);
@@ -156,6 +150,7 @@ class Sweep {
     db_ = *std::move(db);
     RunConfig any = options_.run.config;
     any.seed = 0;
+    any.project.clear();
     Json what = Json::ObjectOf({{"config", ConfigToJson(any)},
                                 {"vary", absl::StrJoin(options_.variation.vary, ",")},
                                 {"swarm", options_.variation.swarm},
@@ -185,7 +180,6 @@ class Sweep {
 
   // `seeds` share a start.
   absl::Status StartBlock(const std::vector<uint64_t>& seeds) {
-    if (absl::Status status = ProgramsUnchanged(); !status.ok()) return status;
     for (const uint64_t seed : seeds) MakePlace(seed);
     if (seeds.size() == 1) return pool_.Start(seeds[0]);
     const auto save = [&](int core) {
@@ -194,7 +188,7 @@ class Sweep {
       surroundings.keep_calls = kMostComparedCalls;
       SaveSharedStart(runs_.At(seeds[0]), surroundings, &saved_start_);
     };
-    return pool_.StartBatch({seeds, save, [this] { return TimeIsOver() || !ProgramsUnchanged().ok(); }});
+    return pool_.StartBatch({seeds, save, [this] { return TimeIsOver() || Interrupted(); }});
   }
 
   void MakePlace(uint64_t seed) {
@@ -255,7 +249,7 @@ class Sweep {
                 {"hint", has_passed ? "" : HintFor(run->record.config, run->result, options.surroundings.directory)},
                 {"result", ToJsonWithCoverage(run->record.result)},
                 {"difference", run->comparison.text},
-                {"read", UsersFilesOf(run->record.manifest)},
+                {"read", UsersFilesOf(run->record.manifest, Project(config.project))},
                 {"files", std::string(run->files.message())}})
         .Dump();
   }
@@ -312,7 +306,7 @@ class Sweep {
     } else if (absl::Status status = ReadLine(ended.line, &outcome, place); !status.ok()) {
       return status;
     }
-    if (IsFailure(outcome)) outcome.command = RelativeShellCommand(config);
+    if (IsFailure(outcome)) outcome.command = ShellCommand(config);
     Report(outcome);
     return absl::OkStatus();
   }
@@ -471,7 +465,7 @@ class Sweep {
     }
     if (Interrupted()) {
       console_.Complain("Interrupted: the summary covers only the seeds that finished.");
-      status = Worst(status, ExitStatus::kInterrupted);
+      status = Worst(status, StatusOfInterrupt());
     }
     console_.Print(report_.Summary());
     if (absl::Status written = ReportLines(lines_, options_.run.config, options_.coverage, console_); !written.ok()) {
@@ -563,6 +557,7 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   if (end.status == ExitStatus::kValid) end = Sweep(options, line.typed, *runs, *old, console).RunAll();
   if (options.shrink) ShrinkAndExplain(options, console, &end);
   if (takes_all_steps) SaveAsRegressionTest(line.options, console, &end);
+  if (!ChangedInput().empty()) end.status = ExitStatus::kUsage;
   if (options.json) console.PrintLines(end.JsonLine());
   return end.status;
 }

@@ -11,6 +11,7 @@
 #include "tools/cli/command.h"
 #include "tools/cli/coverage_file.h"
 #include "tools/cli/named_tests.h"
+#include "tools/cli/saved_test.h"
 #include "tools/cli/sweep_engine.h"
 #include "tools/resolve/stack.h"
 #include "tools/search/sweep/shared_starts.h"
@@ -67,6 +68,7 @@ void AddLatestFailure(const std::string& store, const RunConfig& sweep, SweepEnd
   FoundBy& by = record->config.found_by;
   by.test = sweep.found_by.test;
   by.words = sweep.found_by.words;
+  by.definition = sweep.found_by.definition;
   by.without_faults = true;
   record->config.secrets = sweep.secrets;  // with the values to hide in those words
   WriteFileAtomically(Concat(run, "/", kRunRecordFile), ToText(*record)).IgnoreError();
@@ -127,7 +129,10 @@ absl::Status ResolveSweep(CommandLine<SweepOptions>* line) {
 absl::StatusOr<std::optional<OldVersion>> OldVersionOf(CommandLine<SweepOptions>* line) {
   if (!line->options.against.has_value()) return std::nullopt;
   const RunConfig& config = line->options.run.config;
-  absl::StatusOr<OldVersion> old = OldVersion::Of("--against", *line->options.against, config);
+  const std::string& text = *line->options.against;
+  absl::StatusOr<OldVersion> old = IsDirectory(text) && !HasContainers(config.nodes)
+                                       ? VersionInCheckout(text, config, line->typed)
+                                       : OldVersion::Of("--against", text, config);
   if (!old.ok()) return old.status();
   if (HasContainers(config.nodes) && ChangesOfStack(old->In(config), config).empty()) {
     line->notes.emplace_back(

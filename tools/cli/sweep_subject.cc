@@ -8,7 +8,7 @@
 #include "sim/rules.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
-#include "tools/resolve/stack.h"
+#include "tools/resolve/printed_command.h"
 
 namespace gyre {
 
@@ -16,6 +16,7 @@ SweepSubject SubjectOf(const SweepOptions& options, const std::vector<std::strin
                        bool varies) {
   RunConfig other = options.run.config;  // all but the program
   other.seed = 0;
+  other.project.clear();
   other.program.bin.clear();
   other.program.args.clear();
   other.program.interpreter.clear();
@@ -24,12 +25,10 @@ SweepSubject SubjectOf(const SweepOptions& options, const std::vector<std::strin
   }
   const auto& [vary, fixed, swarm] = options.variation;
   const std::string drawn = Concat(absl::StrJoin(vary, ","), swarm ? " swarm" : "", fixed ? "" : " varied");
-  std::string command = Concat(VariableWords(other), ProgramName(), " sweep");
-  for (const std::string& word : words) command += Concat(" ", ShellWord(word));
   return {.workload = other.workload,
           .program = std::move(program),
           .settings = DigestOf(Concat(ConfigToJson(other).Dump(), drawn, " ", kRules)).Hex(),
-          .command = command,
+          .command = PrintedCommand(options.run.config).AddGyre("sweep").Add(words).Text(),
           .seeds = *options.seeds,
           .varies = varies ? SettingsDigest(options.run.config) : ""};
 }

@@ -124,7 +124,7 @@ class TestRuns {
       outcome.summary = run->record.result;
       outcome.text = TextOf(*run);
       outcome.replay = HowToReplay(config, run->record.result);
-      outcome.command = RelativeShellCommand(config);
+      outcome.command = ShellCommand(config);
       report.Add(outcome);
       if (!shown.has_value() || Worst(status, run->status) != status) shown = run->record.result;
       status = Worst(status, run->status);

@@ -18,6 +18,7 @@
 #include "tools/run/crash.h"
 #include "tools/run/run_coverage.h"
 #include "tools/run/run_files.h"
+#include "tools/run/serve.h"
 #include "tools/run/workload_program.h"
 
 namespace gyre {
@@ -57,11 +58,15 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
   const bool never_up = simulation.reason == EndReason::kSetupFailed;
   // After a fault, a refused connection or a missing file is expected.
   const bool died = config.faults.empty() && (was_found("exit") || was_found("signal"));
-  std::string hint = never_up && node.files.empty() ? HintOfArguments(node) : "";
+  std::string hint = never_up && node.files.empty() && config.directory.empty() ? HintOfArguments(node) : "";
   if (hint.empty() && (never_up || died)) {
     const std::string log = LogOfNode(node.name, directory);
     hint = WhatIsMissed(node, std::string_view(log).substr(log.size() - std::min(log.size(), kHintLogBytes)));
   }
+  // Frameworks have countless ways to say that a module or a file is missing.
+  const bool has_exited = never_up && was_found("exit");
+  if (hint.empty() && has_exited && FindNode(config.nodes, node.name)->traits.listens && config.directory.empty())
+    return Concat(node.name, " exited in an empty directory, and may need your files. ", kViewAdvice);
   const auto read_nothing = [&](const RunFinding& finding) {
     const Json* last_read = finding.kind == "unread-input" ? finding.facts.Find("read_ns") : nullptr;
     return finding.node == node.name && last_read != nullptr && *last_read == Json(0);

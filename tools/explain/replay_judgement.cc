@@ -31,6 +31,8 @@ std::vector<std::string> ChangedInputs(const RunRecord& recorded, const RunRecor
       changed.push_back(Concat("the environment variable ", secret.name));
     }
   }
+  const std::string& definition = recorded.config.found_by.definition;
+  if (!definition.empty() && definition != again.config.found_by.definition) changed.emplace_back("the test in gyre.toml");
   if (recorded.is_edited) changed.emplace_back("the scenario in the seed file");
   return changed;
 }

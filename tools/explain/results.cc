@@ -346,7 +346,7 @@ std::string FormatStart(const RunConfig& config) {
   return Concat("Seed ", ToString(SeedOf(config)), ": ", config.workload, ", ",
                 Counted(ServerNames(config.nodes).size(), "node"), ", ", Counted(config.concurrency, "client"), ", ",
                 load, "\n",
-                HasShellCommand(config) ? Concat("Run it again: ", ShellCommand(config), "\n") : "");
+                HasShellCommand(config) && config.pack.empty() ? Concat("Run it again: ", ShellCommand(config), "\n") : "");
 }
 
 std::string HowToReplay(const RunConfig& config, const RunSummary& summary) {

@@ -103,7 +103,8 @@ uint64_t SweepReport::GroupSize(const SweepOutcome& outcome) const {
 }
 
 ExitStatus SweepReport::status() const {
-  const bool is_untested = changes_.SayNothing() || !coverage_.exercise().UntestedOperations().empty();
+  const bool is_untested = changes_.SayNothing() || changes_.MayHideRegression() ||
+                           !coverage_.exercise().UntestedOperations().empty();
   return is_untested ? Worst(status_, ExitStatus::kUnknown) : status_;
 }
 

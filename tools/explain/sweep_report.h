@@ -25,6 +25,7 @@ class SweepReport {
   explicit SweepReport(bool keep_all) : keep_all_(keep_all) {}
 
   void Add(const SweepOutcome& outcome);
+  void SetUncompared(std::vector<std::string> services) { changes_.SetUncompared(std::move(services)); }
   // Coverage of the runs so far. Its Expect takes the faults that could occur.
   SweepCoverage& coverage() { return coverage_; }
   const std::set<std::string>& unpaused() const { return unpaused_; }  // in any seed

@@ -7,6 +7,7 @@
 #include "tools/base/console.h"
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
+#include "tools/resolve/printed_command.h"
 #include "tools/resolve/run_options.h"
 
 namespace gyre {
@@ -18,7 +19,7 @@ std::string NameOf(const SavedFailure& saved) { return EscapeForTerminal(NameOf(
 std::string SweepFor(RunConfig config) {
   constexpr Duration kShortestRun = Seconds(20);
   if (const FoundBy& by = config.found_by; !by.test.empty() && by.words.empty() && config.pack.empty()) {
-    return EscapeForTerminal(Concat(ProgramName(), " sweep ", ShellWord(by.test)));
+    return PrintedCommand(config, by.directory).AddGyre("sweep").Add({by.test}).Text();
   }
   for (const Fault& fault : config.faults) {
     const std::string name = NemesisOf(fault).name;
@@ -27,7 +28,7 @@ std::string SweepFor(RunConfig config) {
   }
   config.pace_changes.clear();
   config.time_limit = std::max(Seconds(config.time_limit.ns() / Seconds(1).ns()), kShortestRun);
-  return EscapeForTerminal(RelativeShellCommand(std::move(config), "1-500"));
+  return EscapeForTerminal(ShellCommand(config, "1-500"));
 }
 
 }  // namespace

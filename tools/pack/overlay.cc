@@ -12,11 +12,11 @@
 #include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "tools/base/console.h"
 #include "tools/containers/images/file_facts.h"
 #include "tools/pack/open_pack.h"
 #include "tools/run/pack_root.h"
-#include "tools/run/project.h"
 
 namespace gyre {
 namespace {
@@ -75,7 +75,7 @@ absl::Status CopyOver(const std::string& from, int directory, const std::string&
 void RemoveDeletedFiles(const RunRecord& record, const std::string& project, int root) {
   const std::string recorded = record.origin.value_or(RunOrigin()).project + "/";
   for (const auto& [path, hash] : record.manifest) {
-    if (!path.starts_with(recorded) || IsOfPackage(path, record.origin->project)) continue;
+    if (!path.starts_with(recorded) || Project(record.origin->project).IsPackage(path)) continue;
     const std::string name = path.substr(recorded.size());
     if (Exists(Concat(project, "/", name))) continue;
     if (RunChild({"git", "-C", project, "check-ignore", "-q", "--", name}, kNullFd).status == 0) continue;
@@ -123,6 +123,12 @@ absl::StatusOr<OwnedDirectory> OverlayPack(const RunRecord& record, const std::s
   }
   if (!status.ok()) return status;
   return copy;
+}
+
+absl::StatusOr<std::string> KeepOverlay(const std::string& pack, OwnedDirectory* overlay) {
+  const std::string path = Concat(pack, overlay->path().substr(overlay->path().rfind('-')), ".overlay");
+  if (absl::Status status = overlay->MoveTo(path); !status.ok()) return status;
+  return path;
 }
 
 absl::Status RewriteInPack(const std::string& pack, const std::string& path, const PackedFile& file) {

@@ -15,6 +15,11 @@ namespace gyre {
 // recorded ones. Either may be empty.
 absl::StatusOr<OwnedDirectory> OverlayPack(const RunRecord& record, const std::string& project, const std::string& bin);
 
+// Keeps the copy next to its `pack`, for a stored run. Returns its new path.
+absl::StatusOr<std::string> KeepOverlay(const std::string& pack, OwnedDirectory* overlay);
+// Such a copy has files that were never shared.
+inline bool IsKeptOverlay(const std::string& pack) { return pack.ends_with(".overlay"); }
+
 // Gives a private file of an unpacked pack the content that `file` asks for: that of this machine's file, or a blank.
 absl::Status RewriteInPack(const std::string& pack, const std::string& path, const PackedFile& file);
 

@@ -176,7 +176,7 @@ void AddFilesOfStart(const RunRecord& record, Collector* collector) {
     if (!program->interpreter.empty()) collector->Add(program->interpreter[0], true);
     for (const auto& [name, value] : record.config.relocation.WithRealArguments(*program).env) {
       if (name == "HOME") collector->Add(value + "/.cache", false);
-      if (name.find("CACHE") != std::string::npos || name == "CARGO_TARGET_DIR") collector->Add(value, false);
+      if (IsCacheVariable(name) || name == "CARGO_TARGET_DIR") collector->Add(value, false);
     }
   }
   for (const std::string& path : record.config.files) collector->AddListing(path, true);

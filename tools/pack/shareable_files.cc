@@ -12,8 +12,8 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "tools/resolve/environment.h"
-#include "tools/run/project.h"
 
 namespace gyre {
 namespace {
@@ -51,8 +51,8 @@ void ShareableFiles::AddProgram(const std::string& path) {
 }
 
 bool ShareableFiles::IsInstalled(const std::string& path, std::string_view content) const {
-  if (IsOfPackage(path, project_)) return true;
-  if (IsWithin(path, project_)) return false;
+  if (project_.IsPackage(path)) return true;
+  if (project_.Contains(path)) return false;
   for (const std::string& prefix : prefixes_) {
     const auto is_below = [&](std::string_view directory) { return path.starts_with(Concat(prefix, directory)); };
     // Go compiles its standard library from source.

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/base/project.h"
 #include "tools/store/committed_files.h"
 
 namespace gyre {
@@ -22,7 +23,7 @@ class ShareableFiles {
   bool IsCommitted(const std::string& path, std::string_view content) const { return committed_.Has(path, content); }
 
  private:
-  const std::string project_;
+  const Project project_;
   const CommittedFiles committed_;
   std::set<std::string> prefixes_ = {"", "/usr", "/usr/local"};  // of installations
   std::map<std::string, std::string> package_settings_;          // the MD5 of each file in /etc as Debian ships it

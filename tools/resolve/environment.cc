@@ -8,16 +8,13 @@
 #include <string_view>
 
 #include "sim/base/concat.h"
+#include "sim/base/project.h"
 #include "sim/host/host.h"
 #include "tools/base/console.h"
 #include "tools/secrets/detection.h"
 
 namespace gyre {
 namespace {
-
-// Root's PATH on Debian. The caller's PATH differs by terminal and user, and a tool that extends it would change what a
-// seed does.
-constexpr char kNodePath[] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 // Prefixes of environment variables that differ between terminals or CI jobs, or that point to services on this
 // machine. Passing them on would make a seed behave differently in each place. A trailing "=" matches a whole name.
@@ -93,6 +90,8 @@ absl::StatusOr<Environment> CommandEnvironment(const std::vector<std::string>& g
   std::map<std::string, std::string> variables = CallersVariables();
   // Every replay would need all of them, whether or not the command reads them.
   std::erase_if(variables, [](const auto& variable) { return LooksSecret(variable.first, variable.second); });
+  const Project project = Project::Around(directory);
+  for (auto& [name, value] : variables) value = project.WithRealPaths(value);
   variables["PWD"] = directory;
   // Otherwise `go test` would print a cached result and run nothing. Other Go commands ignore the flag.
   std::string& go_flags = variables["GOFLAGS"];

@@ -9,6 +9,10 @@
 
 namespace gyre {
 
+// Root's PATH on Debian. The caller's PATH differs by terminal and user, and a tool that extends it would change what a
+// seed does.
+inline constexpr char kNodePath[] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
 // Reads gyre's own environment. Returns "" if the variable is not set.
 std::string CallersVariable(const char* name);
 

@@ -38,18 +38,18 @@ bool SplitWords(std::string_view text, std::vector<std::string>* words) {
   return quote == 0;
 }
 
-bool IsVariable(const std::string& word) {
-  const std::string_view name = std::string_view(word).substr(0, word.find('='));
+// Quotes a word for SplitWords. The caller quotes the whole command for the shell.
+std::string Quoted(const std::string& word) { return ShellWord(word) == word ? word : SingleQuoted(word); }
+
+}  // namespace
+
+bool IsAssignment(std::string_view word) {
+  const std::string_view name = word.substr(0, word.find('='));
   return name.size() < word.size() && !name.empty() && !absl::ascii_isdigit(static_cast<unsigned char>(name[0])) &&
          std::all_of(
              name.begin(), name.end(),
              [](char c) { return c == '_' || absl::ascii_isalnum(static_cast<unsigned char>(c)); });
 }
-
-// Quotes a word for SplitWords. The caller quotes the whole command for the shell.
-std::string Quoted(const std::string& word) { return ShellWord(word) == word ? word : SingleQuoted(word); }
-
-}  // namespace
 
 absl::StatusOr<NodeCommand> ParseNodeCommand(std::string_view option, const std::string& text) {
   const size_t equals = std::min(text.find('='), text.size());
@@ -58,7 +58,7 @@ absl::StatusOr<NodeCommand> ParseNodeCommand(std::string_view option, const std:
   if (!SplitWords(std::string_view(text).substr(std::min(equals + 1, text.size())), &command.words)) {
     return absl::InvalidArgumentError(Concat(option, ": unterminated quote in ", EscapeForTerminal(text), "."));
   }
-  const auto program = std::find_if_not(command.words.begin(), command.words.end(), IsVariable);
+  const auto program = std::find_if_not(command.words.begin(), command.words.end(), IsAssignment);
   command.variables.assign(command.words.begin(), program);
   command.words.erase(command.words.begin(), program);
   if (!command.words.empty() && !command.words[0].empty()) return command;

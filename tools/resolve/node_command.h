@@ -16,6 +16,9 @@ struct NodeCommand {
   std::vector<std::string> words;      // the program as it was typed, and its arguments
 };
 
+// "A=1"
+bool IsAssignment(std::string_view word);
+
 // Splits the command as a shell does, and expands nothing. Errors are one sentence that begins with the option.
 absl::StatusOr<NodeCommand> ParseNodeCommand(std::string_view option, const std::string& text);
 

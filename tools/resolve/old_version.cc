@@ -11,6 +11,7 @@
 #include "tools/base/console.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/node_command.h"
+#include "tools/resolve/provenance.h"
 #include "tools/resolve/run_options.h"
 #include "tools/resolve/stack.h"
 
@@ -61,7 +62,8 @@ absl::StatusOr<StackVersion> OldStackVersion(std::string_view option, const std:
       continue;
     }
     const auto in_checkout = [&](const std::string& file) {
-      return (path / fs::path(file).lexically_relative(fs::current_path(ignored))).lexically_normal();
+      const fs::path here = RealPathOf(".");
+      return (MoveToCheckout(path).ToReal(here) / fs::path(file).lexically_relative(here)).lexically_normal();
     };
     for (const std::string& file : config.provenance.compose) version.compose.push_back(in_checkout(file));
     for (const std::string& file : config.provenance.archives) {
@@ -84,6 +86,57 @@ absl::StatusOr<ComposeCluster> OldStack(std::string_view option, const std::stri
 
 }  // namespace
 
+Relocation MoveToCheckout(const std::string& directory) {
+  const std::string here = RealPathOf(".");
+  const Relocation of_root = {{{Project::Around(here).root(), RealPathOf(directory)}}};
+  return IsDirectory(of_root.ToReal(here)) ? of_root : Relocation{{{here, RealPathOf(directory)}}};
+}
+
+void TakeServers(const RunConfig& source, RunConfig* config) {
+  const bool has_services = HasServices(source.nodes) || HasServices(config->nodes);
+  const auto has_own_job = [&](const NodeConfig& node) {
+    return node.traits.listens && (has_services || node.program);
+  };
+  for (const NodeConfig& node : NodeList(config->nodes)) {
+    if (has_own_job(node) && FindNode(source.nodes, node.name) == nullptr) {
+      *config = WithoutNode(*config, node.name);
+      std::erase(config->provenance.left_out, node.name);
+    }
+  }
+  // Services start in the order of the list.
+  if (has_services) std::erase_if(config->nodes, has_own_job);
+  for (const NodeConfig& node : source.nodes) {
+    if (!node.traits.is_server || node.container.has_value()) continue;
+    if (NodeConfig* const same = FindNode(config->nodes, node.name)) {
+      if (!same->container.has_value()) same->program = node.program;
+    } else if (has_own_job(node) && std::ranges::count(config->provenance.left_out, node.name) == 0) {
+      config->nodes.insert(std::ranges::find_if(config->nodes, [](const auto& each) { return !each.traits.is_server; }),
+                           node);
+    }
+  }
+  config->program = source.program;
+  config->files = source.files;
+  config->directory = source.directory;
+  config->project = source.project;
+  config->serve_as = source.serve_as;
+  for (const Secret& secret : source.secrets) {
+    if (std::ranges::count(config->secrets, secret.name, &Secret::name) == 0) config->secrets.push_back(secret);
+  }
+}
+
+std::vector<std::string> OldVersion::UncomparedIn(const RunConfig& config) const {
+  const Project project = ProjectOfRun(config);
+  const auto is_in_project = [&](const std::string& path) { return project.Contains(path); };
+  std::vector<std::string> names;
+  for (const NodeConfig& node : config.nodes) {
+    if (!std::holds_alternative<Program>(version_) || !node.service.has_value() || !node.program.has_value()) continue;
+    const bool has_files = !config.directory.empty() || !config.files.empty();
+    if (has_files || is_in_project(node.program->bin) || std::ranges::any_of(node.program->args, is_in_project))
+      names.push_back(node.name);
+  }
+  return names;
+}
+
 absl::StatusOr<OldVersion> OldVersion::Of(std::string_view option, const std::string& text, const RunConfig& config) {
   if (config.provenance.compose.empty()) {
     absl::StatusOr<Program> program = OldProgram(option, text, config);
@@ -98,6 +151,10 @@ absl::StatusOr<OldVersion> OldVersion::Of(std::string_view option, const std::st
 RunConfig OldVersion::In(RunConfig config) const {
   if (const Program* program = std::get_if<Program>(&version_)) {
     static_cast<Program&>(config.program) = *program;
+    return config;
+  }
+  if (const RunConfig* run = std::get_if<RunConfig>(&version_)) {
+    TakeServers(*run, &config);
     return config;
   }
   absl::StatusOr<RunConfig> old = WithStack(std::move(config), std::get<ComposeCluster>(version_));

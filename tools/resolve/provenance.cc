@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "sim/base/digest.h"
+#include "sim/base/project.h"
 #include "tools/run/fault_schedule.h"
-#include "tools/run/project.h"
 
 namespace gyre {
 namespace {
@@ -22,15 +22,28 @@ std::string EpisodesDigestOf(const RunConfig& config) {
 
 }  // namespace
 
-std::string ProjectOfRun(const RunConfig& config) {
-  for (const NodeConfig& node : config.nodes) {
-    if (node.workspace.has_value()) return CheckoutOf(node.workspace->directory);
-  }
-  std::error_code ignored;
-  std::string current = CheckoutOf(std::filesystem::current_path(ignored));
+Project ProjectOfRun(const RunConfig& config) {
+  if (!config.project.empty()) return Project(config.project);
+  if (const std::string directory = WorkingDirectoryOf(config); !directory.empty()) return Project::Around(directory);
+  Project current = Project::Around(".");
   const std::string& file = config.provenance.compose.empty() ? config.program.bin : config.provenance.compose[0];
-  if (file.starts_with(current + "/") || IsSystem(file)) return current;
-  return CheckoutOf(std::filesystem::path(file).parent_path());
+  // An interpreter may be anywhere, and then its script decides.
+  const auto is_current = [&](const std::string& path) { return current.Contains(path); };
+  if (is_current(file) || current.IsSystem(file) || std::ranges::any_of(config.program.args, is_current))
+    return current;
+  return Project::Around(std::filesystem::path(file).parent_path());
+}
+
+void FindProject(RunConfig* config) {
+  const std::string root = ProjectOfRun(*config).root();
+  config->project = CanBeProject(root) ? root : "";
+}
+
+std::string WorkingDirectoryOf(const RunConfig& config) {
+  for (const NodeConfig& node : config.nodes) {
+    if (node.workspace.has_value()) return node.workspace->directory;
+  }
+  return config.directory;
 }
 
 TestedFiles TestedFilesOf(const RunConfig& config) {
@@ -39,7 +52,7 @@ TestedFiles TestedFilesOf(const RunConfig& config) {
   for (const Program* each : ProgramsOf(config)) {
     files.paths.push_back(each->bin);
     for (const std::string& arg : each->args) {
-      if (!IsSystem(each->bin) || arg.find('/') == std::string::npos) continue;
+      if (!Project(config.project).IsSystem(each->bin) || arg.find('/') == std::string::npos) continue;
       if (files.main.empty()) files.main = arg;
       files.paths.push_back(arg);
     }
@@ -58,12 +71,20 @@ std::vector<std::string*> TypedTextsOf(RunConfig* config) {
   return texts;
 }
 
+void CopyTypedCommands(const RunConfig& from, RunConfig* to) {
+  const Provenance& typed = from.provenance;
+  if (typed.workload.empty() == to->provenance.workload.empty()) to->provenance.workload = typed.workload;
+  if (typed.clients.size() == to->provenance.clients.size()) to->provenance.clients = typed.clients;
+}
+
 std::string WorkloadArgumentOf(const RunConfig& config) {
   return config.provenance.workload.empty() ? config.workload : config.provenance.workload;
 }
 
 RunConfig WithoutNode(RunConfig config, const std::string& node) {
-  if (IsContainer(config.nodes, node)) config.provenance.left_out.push_back(node);
+  const NodeConfig* const removed = FindNode(config.nodes, node);
+  if (removed != nullptr && (removed->container || (removed->traits.listens && removed->program)))
+    config.provenance.left_out.push_back(node);
   for (NodeList* list : {&config.nodes, &config.old_nodes}) {
     std::erase_if(*list, [&](const NodeConfig& each) { return each.name == node; });
   }

@@ -4,13 +4,18 @@
 #include <string>
 #include <vector>
 
+#include "sim/base/project.h"
 #include "sim/loop/simulation.h"
 #include "tools/run/config.h"
 
 namespace gyre {
 
 // The checkout that has the programs or the compose file of the run.
-std::string ProjectOfRun(const RunConfig& config);
+Project ProjectOfRun(const RunConfig& config);
+// Stores it in the run, so that no later command guesses again. REQUIRES: the programs have absolute paths.
+void FindProject(RunConfig* config);
+// The user's directory that a node of the run starts in. Empty if each starts in its own.
+std::string WorkingDirectoryOf(const RunConfig& config);
 
 // The files of this machine that make up the system under test.
 struct TestedFiles {
@@ -22,6 +27,8 @@ TestedFiles TestedFilesOf(const RunConfig& config);
 // Each text that the user has typed. Any of them may contain paths.
 std::vector<std::string*> TypedTextsOf(RunConfig* config);
 
+// Copies the texts after -w and --client.
+void CopyTypedCommands(const RunConfig& from, RunConfig* to);
 // The argument of -w.
 std::string WorkloadArgumentOf(const RunConfig& config);
 

@@ -22,6 +22,7 @@
 #include "sim/base/text_file.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
+#include "sim/host/files/mount_plan.h"
 #include "sim/net/partition.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
@@ -31,6 +32,7 @@
 #include "tools/resolve/existing_test.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/node_command.h"
+#include "tools/resolve/provenance.h"
 #include "tools/resolve/serve_options.h"
 #include "tools/resolve/upgrade_options.h"
 #include "tools/resolve/user_command.h"
@@ -39,6 +41,7 @@
 #include "tools/run/fault_file.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
+#include "tools/run/serve.h"
 #include "tools/run/service_setup.h"
 #include "tools/run/standard_faults.h"
 #include "workloads/registry.h"
@@ -135,9 +138,13 @@ absl::Status ResolveFiles(RunOptions* options) {
     std::error_code ignored;
     fs::path path = fs::absolute(file, ignored).lexically_normal();
     if (!path.has_filename()) path = path.parent_path();
+    if (fs::equivalent(path, ".", ignored)) {
+      options->config.directory = fs::current_path(ignored);
+      continue;
+    }
     // The store is there, which changes with each run.
     if ((fs::current_path(ignored) / "").string().starts_with((path / "").string())) {
-      return wrong("contains the whole current directory; list only the files and directories that nodes need");
+      return wrong("contains the whole current directory; give . to start the nodes in a private view of the project");
     }
     if (!names.insert(path.filename()).second) return wrong(
         "has the same name as another file; list their directories instead");
@@ -166,12 +173,10 @@ size_t CountedNodes(const RunConfig& run) {
 absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
   for (const std::string& text : options.node) {
     if (!HasCommand(text)) continue;
-    const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--node", text);
+    const absl::StatusOr<NamedProgram> command = HasNode(*run, &NodeTraits::listens)
+                                                     ? ReadServerCommand("--node", text, options)
+                                                     : ReadNamedProgram("--node", text, options.env);
     if (!command.ok()) return command.status();
-    std::vector<std::string> variables = options.env;
-    variables.insert(variables.end(), command->variables.begin(), command->variables.end());
-    absl::StatusOr<Environment> environment = NodeEnvironment(variables);
-    if (!environment.ok()) return environment.status();
     for (const std::string& name : command->nodes) {
       NodeConfig* node = FindNode(run->nodes, name);
       if (node == nullptr) {
@@ -181,8 +186,7 @@ absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
       if (node->program.has_value()) {
         return absl::InvalidArgumentError(Concat("--node: ", EscapeForTerminal(name), " is given two programs."));
       }
-      node->program = {command->words[0], {command->words.begin() + 1, command->words.end()}, *environment};
-      if (node->traits.listens) MakeFileArgumentsAbsolute(&*node->program);
+      node->program = command->program;
     }
   }
   // Where each node has its own, no --bin is needed.
@@ -195,24 +199,28 @@ absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
 }
 
 // Finds the program that was typed after `option`, and what runs it.
-absl::Status FindProgram(std::string_view option, Program* program, std::vector<std::string>* notes) {
+absl::Status FindProgram(std::string_view option, const RunConfig& run, Program* program, std::vector<std::string>* notes) {
   const absl::StatusOr<std::string> bin = ResolveBin(program->bin, option);
   if (!bin.ok()) return bin.status();
   program->bin = BehindShim(*bin, notes);
   program->interpreter = InterpreterOf(program->bin, notes);
+  if (!run.directory.empty()) ExtendSearchPath(program);
   return absl::OkStatus();
 }
 
 absl::Status FindPrograms(RunConfig* run, std::vector<std::string>* notes) {
   for (NodeConfig& node : run->nodes) {
     if (!node.program.has_value() || !node.traits.is_server) continue;
-    absl::Status status = FindProgram((node.service ? "--service " : "--node ") + node.name, &*node.program, notes);
+    absl::Status status = FindProgram((node.service ? "--service " : "--node ") + node.name, *run, &*node.program, notes);
     if (node.service && node.service->setup)
-      status.Update(FindProgram("--setup " + node.name, &*node.service->setup, notes));
+      status.Update(FindProgram("--setup " + node.name, *run, &*node.service->setup, notes));
     if (!status.ok()) return status;
   }
   const char* const option = HasNode(*run, &NodeTraits::listens) ? "--serve" : "--bin";
-  if (absl::Status status = FindProgram(option, &run->program, notes); !status.ok()) return status;
+  if (absl::Status status = FindProgram(option, *run, &run->program, notes); !status.ok()) return status;
+  if (!run->directory.empty() && (!CanBeProject(run->directory) || HasMountBelow(run->directory))) {
+    notes->emplace_back("--files .: this directory is shared or contains a mount, so nodes get read-only links to its files.");
+  }
   for (NodeConfig& node : run->nodes) {
     if (node.traits.is_server && node.program == Program(run->program)) node.program.reset();
   }
@@ -325,9 +333,9 @@ void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& give
     const Duration latency = std::min((is_given("latency") ? asked : *run).network.latency, Seconds(1));
     run->init_timeout = std::max(run->init_timeout, latency * kSetupMessages);
   }
-  // Services start one after the other.
+  // Services start one after the other, and gyre waits in vain for each worker to listen.
   if (HasServices(asked.nodes) && !is_given("init-timeout"))
-    run->init_timeout = std::max(run->init_timeout, Seconds(60));
+    run->init_timeout = std::max({run->init_timeout, Seconds(60), Seconds(40) + kTimeToListen * std::ssize(asked.nodes)});
 }
 
 }  // namespace
@@ -373,7 +381,7 @@ absl::StatusOr<std::string> ResolveBin(const std::string& bin, std::string_view 
   char directory[PATH_MAX];
   if (getcwd(directory, sizeof directory) == nullptr) return FileError("find", "the current directory", errno);
   absl::StatusOr<std::string> path = ResolveProgram(bin, CallersVariable("PATH"), directory);
-  if (path.ok()) return path;
+  if (path.ok()) return Project::Around(directory).WithRealPaths(*path);
   if (const size_t space = bin.find(' '); option == "--bin" && space != std::string::npos && !Exists(bin)) {
     // Nodes begin in a directory of their own: what names a file here is to be its whole path.
     std::string arguments;
@@ -397,6 +405,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
     return absl::InvalidArgumentError(Concat("Unexpected '", EscapeForTerminal(words->positional[0]),
                                              "': the program's arguments go after --, at the end."));
   }
+  if (absl::Status status = ResolveFiles(options); !status.ok()) return status;
   run.program.args = words->program_arguments;
   const std::vector<std::string> named_faults = run.nemesis.faults;
   run.nemesis.faults = WithStandardFaults(std::move(run.nemesis.faults));
@@ -430,12 +439,12 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (programs.ok() && !has_test) programs = ResolveClients(store, words, options);
   if (!programs.ok()) return programs;
   if (absl::Status status = ReadFaults(words, options); !status.ok()) return status;
-  if (absl::Status status = ResolveFiles(options); !status.ok()) return status;
   RemoveIdleStandardFaults(named_faults, &run);
   SetDefaultsFor(run, words->given, &run);
   if (absl::Status status = CheckRun(run); !status.ok()) return status;
   if (absl::Status status = CheckFaultTargets(run); !status.ok()) return status;
   if (!has_containers) programs = FindPrograms(&run, &words->notes);
+  if (programs.ok()) FindProject(&run);
   if (programs.ok()) programs = ResolveUpgrade(options->upgrade_from, &run);
   if (!programs.ok()) return programs;
   AddCallersSecrets(&run);

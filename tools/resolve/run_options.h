@@ -67,7 +67,7 @@ struct RunOptions {
   std::vector<std::string> files =
       Option(&files, {}, {.name = "files",
                           .takes = "A,B",
-                          .help = "Files to copy to each node's working directory"});
+                          .help = "Files to copy to nodes; . is the whole project"});
   std::vector<std::string> images = Option(&images, {}, {.name = "images",
                                                          .takes = "A,B",
                                                          .help = "Image archives (docker save) for --compose"});
@@ -131,11 +131,9 @@ absl::Status SetOptions(const Words& words, RunConfig* config);
 // A run of which a command line like that of `run` names no option that has a default.
 RunConfig DefaultsOf(const RunConfig& run);
 
-// The shell line that does a run again, for instance `gyre test -w echo --bin /x/echo --seed 7`. It leaves out what has
+// The shell line that does a run again, for instance `gyre test -w echo --bin ./echo --seed 7`. It leaves out what has
 // its default when this gyre is called here. With `seeds`, such as "1-100", the line sweeps those instead.
 std::string ShellCommand(const RunConfig& config, std::string_view seeds = "");
-// The same line for another checkout: what lies below the current directory is named from there.
-std::string RelativeShellCommand(RunConfig config, std::string_view seeds = "");
 // Whether such a line does the run: no decision is forced, no fault was taken out, no variable is missing that nodes
 // have here.
 bool HasShellCommand(const RunConfig& config);

@@ -8,10 +8,15 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "tools/base/console.h"
 #include "tools/resolve/environment.h"
+#include "tools/resolve/interpreter.h"
 #include "tools/resolve/node_command.h"
+#include "tools/resolve/shell_line.h"
 #include "tools/run/run.h"
+#include "tools/run/serve.h"
 #include "tools/run/service_setup.h"
 #include "tools/run/worker_pool.h"
 
@@ -67,23 +72,53 @@ absl::Status RequireOwnClients(std::string_view option, const OtherWords& words,
              "`gyre new python workload` writes a workload program."));
 }
 
-// Reads NAMES=COMMAND.
-absl::StatusOr<std::pair<Words, Program>> ReadNamedProgram(std::string_view option, const std::string& text,
-                                                           Words variables) {
-  const absl::StatusOr<NodeCommand> command = ParseNodeCommand(option, text);
-  if (!command.ok()) return command.status();
-  variables.insert(variables.end(), command->variables.begin(), command->variables.end());
-  const absl::StatusOr<Environment> environment = NodeEnvironment(variables);
-  if (!environment.ok()) return environment.status();
-  Program program = {command->words[0], {command->words.begin() + 1, command->words.end()}, *environment};
-  for (const char* word : {"&&", "||", "|", ">", ">>"}) {
-    if (std::ranges::count(program.args, word) == 0) continue;
-    return absl::InvalidArgumentError(Concat(option, " ", EscapeForTerminal(command->nodes[0]),
-                                             ": gyre runs no shell, so ", word,
-                                             " has no meaning. Use a script, or sh -c '...'."));
+// A node that starts in an empty directory needs the absolute path in `python3 server.py`.
+void MakeFileArgumentsAbsolute(Program* program) {
+  for (std::string& argument : program->args) {
+    std::error_code ignored;
+    if (!std::filesystem::is_regular_file(argument, ignored)) continue;
+    argument = std::filesystem::absolute(argument, ignored).lexically_normal();
   }
-  MakeFileArgumentsAbsolute(&program);
-  return std::pair(command->nodes, std::move(program));
+}
+
+// gyre cannot rewrite the paths in a script.
+absl::Status CheckFilesOfScript(std::string_view option, const Words& words, const RunConfig& run) {
+  for (const std::string& word : run.directory.empty() && run.files.empty() ? words : Words()) {
+    if (word.starts_with('/') || !Exists(word) || IsDirectory(word)) continue;
+    return absl::InvalidArgumentError(Concat(option,
+                                             ": the command runs through a shell in an empty directory, which lacks ",
+                                             ShellWord(word), ". ", kViewAdvice));
+  }
+  return absl::OkStatus();
+}
+
+std::string* PathVariableOf(Program* program) {
+  const auto found = std::ranges::find(program->env, "PATH", &Environment::value_type::first);
+  return found == program->env.end() ? nullptr : &found->second;
+}
+
+// The PATH of nodes, after each directory of the caller's PATH that has a program or an interpreter of the command.
+std::string SearchPathFor(const Program& program) {
+  Words programs = {program.bin};
+  if (program.bin.ends_with("sh") && program.args.size() == 2)
+    programs = absl::StrSplit(program.args[1], absl::ByAnyChar(" \t\n;&|()'\""), absl::SkipEmpty());
+  const Words callers = absl::StrSplit(Project::Around(".").WithRealPaths(CallersVariable("PATH")), ':');
+  Words directories = absl::StrSplit(kNodePath, ':');
+  const auto usual = std::ssize(directories);
+  Words ignored;
+  const auto add = [&](const std::filesystem::path& file) {
+    const std::string directory = file.parent_path();
+    if (std::ranges::count(directories, directory) == 0) directories.insert(directories.end() - usual, directory);
+  };
+  for (const std::string& name : programs) {
+    const absl::StatusOr<std::string> bin = ResolveBin(name);
+    if (!bin.ok()) continue;
+    const std::string real = BehindShim(*bin, &ignored);
+    const std::filesystem::path directory = std::filesystem::path(real).parent_path();
+    if (std::ranges::count(callers, directory.string()) > 0 || directory.filename() == "bin") add(real);
+    if (const Words interpreter = InterpreterOf(real, &ignored); !interpreter.empty()) add(interpreter[0]);
+  }
+  return absl::StrJoin(directories, ":");
 }
 
 absl::Status ChangeServices(std::string_view option, const Words& names, NodeList* nodes,
@@ -114,22 +149,47 @@ absl::Status ReadServeCommand(const OtherWords& words, RunOptions* options) {
         "--serve takes the whole command of a server. It cannot be combined with --bin, --compose or words after --.");
   }
   if (absl::Status status = RequireOwnClients("--serve", words, options); !status.ok()) return status;
-  const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--serve", Concat("=", options->serve));
-  if (!command.ok()) return command.status();
+  const absl::StatusOr<NamedProgram> named = ReadServerCommand("--serve", Concat("=", options->serve), *options);
+  if (!named.ok()) return named.status();
   run.nodes = DefaultServedNodes();
-  run.program.bin = command->words[0];
-  run.program.args.assign(command->words.begin() + 1, command->words.end());
-  MakeFileArgumentsAbsolute(&run.program);
-  options->env.insert(options->env.end(), command->variables.begin(), command->variables.end());
+  static_cast<Program&>(run.program) = named->program;
+  options->env = named->variables;
   return absl::OkStatus();
 }
 
-void MakeFileArgumentsAbsolute(Program* program) {
-  for (std::string& argument : program->args) {
-    std::error_code ignored;
-    if (!std::filesystem::is_regular_file(argument, ignored)) continue;
-    argument = std::filesystem::absolute(argument, ignored).lexically_normal();
+absl::StatusOr<NamedProgram> ReadNamedProgram(std::string_view option, const std::string& text, Words variables) {
+  const absl::StatusOr<NodeCommand> command = ParseNodeCommand(option, text);
+  if (!command.ok()) return command.status();
+  variables.insert(variables.end(), command->variables.begin(), command->variables.end());
+  const absl::StatusOr<Environment> environment = NodeEnvironment(variables);
+  if (!environment.ok()) return environment.status();
+  const Words& words = command->words;
+  return NamedProgram{command->nodes, {words[0], {words.begin() + 1, words.end()}, *environment}, variables};
+}
+
+absl::StatusOr<NamedProgram> ReadServerCommand(std::string_view option, const std::string& text,
+                                               const RunOptions& options) {
+  absl::StatusOr<NamedProgram> named = ReadNamedProgram(option, text, options.env);
+  if (!named.ok()) return named;
+  Program& program = named->program;
+  const std::optional<std::string> script = ShellScriptOf(text.substr(text.find('=') + 1), program.env);
+  if (!script.has_value()) {
+    if (options.config.directory.empty()) MakeFileArgumentsAbsolute(&program);
+    return named;
   }
+  program.args.push_back(program.bin);
+  if (absl::Status status = CheckFilesOfScript(option, program.args, options.config); !status.ok()) return status;
+  return NamedProgram{named->nodes, {kSystemShell, {"-c", *script}, *NodeEnvironment(options.env)}, options.env};
+}
+
+void ExtendSearchPath(Program* program) {
+  std::string* const path = PathVariableOf(program);
+  if (path != nullptr && *path == kNodePath) *path = SearchPathFor(*program);
+}
+
+void ResetSearchPath(Program* program) {
+  std::string* const path = PathVariableOf(program);
+  if (path != nullptr && *path != kNodePath && *path == SearchPathFor(*program)) *path = kNodePath;
 }
 
 absl::Status ResolveServices(OtherWords* words, RunOptions* options) {
@@ -145,42 +205,48 @@ absl::Status ResolveServices(OtherWords* words, RunOptions* options) {
   absl::Status status = RequireOwnClients("--service", *words, options);
   run.nodes.clear();
   for (uint64_t rank = 0; rank < options->service.size(); ++rank) {
-    const auto named = ReadNamedProgram("--service", options->service[rank], options->env);
+    const auto named = ReadServerCommand("--service", options->service[rank], *options);
     if (!named.ok()) return named.status();
-    for (const std::string& name : named->first)
-      run.nodes.push_back({.name = name, .program = named->second, .service = ServiceSettings{rank}});
-    static_cast<Program&>(run.program) = named->second;
+    for (const std::string& name : named->nodes)
+      run.nodes.push_back({.name = name, .program = named->program, .service = ServiceSettings{rank}});
+    static_cast<Program&>(run.program) = named->program;
   }
   for (const std::string& text : options->setup) {
-    const auto named = ReadNamedProgram("--setup", text, options->env);
+    const auto named = ReadServerCommand("--setup", text, *options);
     if (!named.ok()) return named.status();
-    status.Update(ChangeServices("--setup", named->first, &run.nodes,
-                                 [&](ServiceSettings* each) { each->setup = named->second; }));
+    status.Update(ChangeServices("--setup", named->nodes, &run.nodes,
+                                 [&](ServiceSettings* each) { each->setup = named->program; }));
   }
   status.Update(ChangeServices("--supervise", options->supervise, &run.nodes,
                                [](ServiceSettings* each) { each->restarts = true; }));
   return status;
 }
 
-std::string ServeWords(const RunConfig& config) {
+Words ServeWords(const RunConfig& config) {
   const auto shown = [&](const Words& names, const Program& program) {
-    return ShowNodeCommand(names, program, config.program.env);
+    const Words& args = program.args;
+    const bool is_script = program.bin == kSystemShell && args.size() == 2 && args[0] == "-c" &&
+                           program.env == config.program.env && ShellScriptOf(args[1], program.env) == args[1];
+    return is_script ? Concat(absl::StrJoin(names, ","), "=", args[1])
+                     : ShowNodeCommand(names, program, config.program.env);
   };
-  if (!HasServices(config.nodes)) return Concat(" --serve ", ShellWord(shown({}, config.program).substr(1)));
+  if (!HasServices(config.nodes)) return {"--serve", shown({}, config.program).substr(1)};
   std::map<uint64_t, Words> ranks;
   Words supervised;
-  std::string setups;
+  Words setups;
   for (const NodeConfig& node : config.nodes) {
     if (!node.service.has_value()) continue;
     ranks[node.service->rank].push_back(node.name);
     if (node.service->restarts) supervised.push_back(node.name);
-    if (node.service->setup) setups += Concat(" --setup ", ShellWord(shown({node.name}, *node.service->setup)));
+    if (node.service->setup) setups.insert(setups.end(), {"--setup", shown({node.name}, *node.service->setup)});
   }
-  std::string words;
+  Words words;
   for (const auto& [rank, names] : ranks) {
-    words += Concat(" --service ", ShellWord(shown(names, ProgramOf(config, *FindNode(config.nodes, names[0])))));
+    words.insert(words.end(), {"--service", shown(names, ProgramOf(config, *FindNode(config.nodes, names[0])))});
   }
-  return Concat(words, setups, supervised.empty() ? "" : " --supervise ", absl::StrJoin(supervised, ","));
+  words.insert(words.end(), setups.begin(), setups.end());
+  if (!supervised.empty()) words.insert(words.end(), {"--supervise", absl::StrJoin(supervised, ",")});
+  return words;
 }
 
 }  // namespace gyre

@@ -175,8 +175,8 @@ absl::Status CheckReplayOptions(const RunConfig& stored, const StackOfReplay& st
   if (has_engine && !stack.archives.empty()) {
     return absl::InvalidArgumentError("--images does not apply to this run; use `gyre images add FILE`.");
   }
-  if (stored.provenance.compose.empty() && !has_engine && (!stack.archives.empty() || stack.is_recorded)) {
-    return absl::InvalidArgumentError("--images and --as-recorded apply only to Compose runs; this run uses --bin.");
+  if (stored.provenance.compose.empty() && !has_engine && !stack.archives.empty()) {
+    return absl::InvalidArgumentError("--images applies only to Compose runs; this run uses --bin.");
   }
   if (!stored.provenance.compose.empty() && replaces_program) {
     return absl::InvalidArgumentError(
@@ -235,21 +235,6 @@ std::vector<std::string> ChangesOfStack(const RunConfig& before, const RunConfig
     changes.insert(Concat("the removed service ", node.name));
   }
   return {changes.begin(), changes.end()};
-}
-
-std::string VariableWords(const RunConfig& config) {
-  std::string words;
-  for (const std::string& variable : config.input_variables) {
-    const size_t equals = variable.find('=');
-    if (equals == std::string::npos) continue;
-    words += Concat(EscapeForTerminal(variable.substr(0, equals + 1)), ShellWord(variable.substr(equals + 1)), " ");
-  }
-  for (const Secret& secret : config.secrets) {
-    if (!config.provenance.compose.empty() && secret.file.empty()) {
-      words += EscapeForTerminal(Concat(secret.name, "=\"${", secret.name, ":?}\" "));
-    }
-  }
-  return words;
 }
 
 }  // namespace gyre

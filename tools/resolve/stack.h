@@ -47,7 +47,4 @@ absl::StatusOr<RunConfig> ConfigOfReplay(const RunConfig& stored, const StackOfR
 // The differences between the containers of two runs: "the image db:1", "the configuration of db".
 std::vector<std::string> ChangesOfStack(const RunConfig& before, const RunConfig& after);
 
-// The variables of the shell that the compose files read, as the beginning of a shell line: "MODE=bad ".
-std::string VariableWords(const RunConfig& config);
-
 }  // namespace gyre

@@ -13,11 +13,14 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/input_watch.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/containers/engine/docker_engine.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
+#include "tools/resolve/printed_command.h"
+#include "tools/resolve/provenance.h"
 #include "tools/run/standard_faults.h"
 
 namespace gyre {
@@ -100,6 +103,7 @@ absl::Status Prepare(const UserCommandOptions& options) {
   if (options.prepare.empty()) return absl::OkStatus();
   std::fflush(nullptr);
   const int status = std::system(options.prepare.c_str());  // NOLINT(cert-env33-c): the user's own line
+  WatchInputs();
   if (status == 0) return absl::OkStatus();
   return absl::FailedPreconditionError(
       Concat("--prepare: ", ShellWord(options.prepare), " failed with ", WIFEXITED(status) ? "status " : "signal ",
@@ -153,6 +157,7 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   if (options.docker) {
     if (absl::Status status = AddDocker(options, &config); !status.ok()) return status;
   }
+  FindProject(&config);
   AddCallersSecrets(&config);
   if (absl::Status status = CheckRun(config); !status.ok()) return status;
   return config;
@@ -187,14 +192,22 @@ std::string PrepareCommandOf(const RunConfig& config) {
 
 std::string NativeCommand(const RunConfig& config) {
   const Words& typed = config.provenance.run_words;
-  std::string variables;
+  Words words;
   for (size_t i = 1; i < typed.size() && typed[i - 1] != "--"; ++i) {
-    if (typed[i - 1] == "--env" && typed[i].find('=') != std::string::npos) variables += " " + ShellWord(typed[i]);
+    if (typed[i - 1] == "--env" && typed[i].find('=') != std::string::npos) words.push_back(typed[i]);
   }
-  std::string line =
-      Concat("cd ", ShellWord(TestDirectoryOf(config)), " &&", variables.empty() ? "" : " env", variables);
-  for (const std::string& word : TestCommandOf(config)) line += Concat(" ", ShellWord(word));
-  return line;
+  if (!words.empty()) words.insert(words.begin(), "env");
+  return PrintedCommand(config).Add(words).Add(TestCommandOf(config)).Text();
+}
+
+void SetEarliestDate(Date date, RunConfig* config) {
+  Words& typed = config->provenance.run_words;
+  const auto option = std::ranges::find(typed, "--date");
+  if (typed.end() - option > 1) option[1] = ShowOption({}, CommandDate{date, true}).AsString();
+  if (config->date.has_value()) config->date = date;
+  for (NodeConfig& node : config->nodes) {
+    if (node.workspace.has_value() && node.workspace->date.has_value()) node.workspace->date = date.seconds;
+  }
 }
 
 }  // namespace gyre

@@ -79,5 +79,7 @@ bool WasTyped(const RunConfig& config, const std::string& word);
 std::string PrepareCommandOf(const RunConfig& config);
 // The shell command that runs the test without gyre.
 std::string NativeCommand(const RunConfig& config);
+// Replaces a date that came from the real clock.
+void SetEarliestDate(Date date, RunConfig* config);
 
 }  // namespace gyre

@@ -7,6 +7,7 @@
 #include "checkers/transactions/consistency_models.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/project.h"
 #include "sim/faults/disk_faults.h"
 #include "sim/net/partition.h"
 #include "tools/base/decimal.h"
@@ -122,9 +123,21 @@ std::vector<std::string> NemesisChoices() {
 
 std::vector<std::string> PartitionKindChoices() { return NamesOf(PartitionKinds()); }
 
+static ProjectView ViewOf(const RunConfig& config, const NodeConfig& node) {
+  // With --against, only the servers run in the old checkout.
+  if (node.workspace.has_value()) return {Project(config.project).Contains(node.workspace->directory) ? config.project : ""};
+  ProjectView view = {config.project, config.directory};
+  for (const NodeConfig& other : config.nodes) {
+    if (other.workspace.has_value() && other.workspace->directory == view.directory) view.hidden = other.workspace->hidden;
+  }
+  return view;
+}
+
 static void ShowRecordedPaths(const Relocation& relocation, NodeSpec* spec) {
   spec->program.bin = relocation.ToShown(spec->program.bin);
   for (std::string& word : spec->program.interpreter) word = relocation.ToShown(word);
+  for (std::string* path : {&spec->project.root, &spec->project.directory}) *path = relocation.ToShown(*path);
+  for (std::string& path : spec->project.hidden) path = relocation.ToShown(path);
   if (!spec->command.has_value()) return;
   spec->command->directory = relocation.ToShown(spec->command->directory);
   for (std::string& path : spec->command->hidden) path = relocation.ToShown(path);
@@ -141,6 +154,7 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config) {
     if (node.traits.listens) spec.program = ServedProgramOf(config, node);
     if (!spec.container.has_value()) {
       spec.files = config.files;
+      spec.project = ViewOf(config, node);
       ShowRecordedPaths(config.relocation, &spec);
       continue;
     }

@@ -248,6 +248,7 @@ struct FoundBy {
   std::string test = {};                // in gyre.toml; empty: `words` have everything
   std::vector<std::string> words = {};  // the typed options that decide a run, without the seed
   std::string directory = {};           // in which they were typed; empty: unknown, or `gyre run`
+  std::string definition = {};          // a checksum of the test's options in gyre.toml; empty: unknown
   std::optional<uint64_t> first_seed = {};  // of the search
   bool without_faults = false;              // the first run of a bare `gyre sweep`
   // MakeRecord sets these two, before a search changes the run.
@@ -291,6 +292,8 @@ struct RunConfig {
   std::vector<std::string> asked;  // the nodes that a workload program names for its clients; empty: all
   bool keeps_clients = false;      // the workload program's clients live through unknown outcomes
   std::vector<std::string> files;  // absolute paths; each node that is not a container gets a copy
+  std::string directory;           // of `--files .`: those nodes start there; empty: in an empty directory
+  std::string project;             // the root of the user's checkout (sim/base/project.h); empty: the run has none
   NodeList old_nodes;              // the versions that nodes run until an upgrade (tools/run/upgrade.h)
   // For containers that nodes create, by name. Other names are looked up during the run.
   std::map<std::string, RecordedImage> images;

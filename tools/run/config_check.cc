@@ -6,6 +6,7 @@
 #include "sim/base/concat.h"
 #include "sim/faults/some_nodes.h"
 #include "sim/history/message.h"
+#include "sim/host/tracee/node_addresses.h"
 #include "sim/services/services.h"
 #include "tools/base/console.h"
 #include "tools/run/config.h"
@@ -40,6 +41,11 @@ absl::Status CheckNodes(const RunConfig& run) {
   const size_t count = ServerNames(run.nodes).size();
   if (count == 0 || count > kMostNodes) {
     return absl::InvalidArgumentError(Concat("A run needs 1 to ", kMostNodes, " nodes, not ", count, "."));
+  }
+  if (HasNode(run, &NodeTraits::listens) && run.nodes.size() > kMostAddresses) {
+    return absl::InvalidArgumentError(Concat("The simulated network has ", kMostAddresses,
+                                             " addresses, but the servers and their clients need ", run.nodes.size(),
+                                             "; start fewer servers."));
   }
   std::set<std::string> seen;
   for (const std::string& name : NodeNames(run.nodes)) {

@@ -13,7 +13,7 @@ namespace gyre {
 static void ListFields(FoundBy& of, auto visit) {
   visit("test", of.test), visit("words", of.words), visit("directory", of.directory);
   visit("first-seed", of.first_seed), visit("seed", of.seed), visit("time-limit", of.time_limit);
-  visit("without-faults", of.without_faults);
+  visit("without-faults", of.without_faults), visit("definition", of.definition);
 }
 
 namespace {
@@ -149,6 +149,12 @@ absl::Status ReadFoundBy(const Json& json, RunConfig* config) {
   return absl::InvalidArgumentError(Concat("has an invalid 'found-by'", wrong.empty() ? "" : ", in ", wrong));
 }
 
+std::string FilesArgumentOf(const RunConfig& config) {
+  Texts files = config.files;
+  if (!config.directory.empty()) files.insert(files.begin(), ".");
+  return absl::StrJoin(files, ",");
+}
+
 constexpr ConfigField kConfigFields[] = {
     {.name = "found-by",
      .write = [](const RunConfig& config) { return config.found_by.seed ? EncodeFields(config.found_by) : Json(); },
@@ -196,8 +202,20 @@ constexpr ConfigField kConfigFields[] = {
     {.name = "files",
      .write = [](const RunConfig& config) { return ListOrNull(config.files); },
      .read = [](const Json& json, RunConfig* config) { return Assign(&config->files, TextsOf(json)); },
-     .argument = [](const RunConfig& config) { return absl::StrJoin(config.files, ","); },
+     .argument = FilesArgumentOf,
      .paths = [](RunConfig& config) { return PathsIn({&config.files}); },
+     .is_safe = true},
+    {.name = "directory",
+     .write = [](const RunConfig& config) { return StringOrNull(config.directory); },
+     .read = [](const Json& json, RunConfig* config) { return ReadString(json, &config->directory); },
+     .argument = nullptr,
+     .paths = [](RunConfig& config) { return PathList{&config.directory}; },
+     .is_safe = true},
+    {.name = "project",
+     .write = [](const RunConfig& config) { return StringOrNull(config.project); },
+     .read = [](const Json& json, RunConfig* config) { return ReadString(json, &config->project); },
+     .argument = nullptr,
+     .paths = [](RunConfig& config) { return PathList{&config.project}; },
      .is_safe = true},
     {.name = "operations", .write = WriteScript, .read = ReadScript, .argument = nullptr},
     {.name = "overrides", .write = WriteOverrides, .read = ReadOverrides, .argument = nullptr, .is_safe = true},

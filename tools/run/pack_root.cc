@@ -36,6 +36,7 @@ ScopedPackRoot::ScopedPackRoot(const std::string& pack) {
     return;
   }
   EnterUserNamespace();
+  unwatched_.emplace("");
   if (Enter(RootOfPack(pack))) return;
   status_ = absl::PermissionDeniedError(Concat("A pack needs a mount namespace, which this machine denies (",
                                                std::strerror(errno), "). Run `gyre doctor` for the fix."));

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "sim/base/input_watch.h"
 #include "sim/base/scoped_fd.h"
 
 namespace gyre {
@@ -34,6 +35,7 @@ class ScopedPackRoot {
   ScopedFd outside_;  // the mount namespace to return to
   ScopedFd directory_;
   ScopedFd cache_;
+  std::optional<UnwatchedDirectory> unwatched_;  // only gyre changes the files of a pack
   std::optional<std::string> cache_variable_;
 };
 

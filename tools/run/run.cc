@@ -10,6 +10,7 @@
 #include "checkers/availability.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/input_watch.h"
 #include "sim/host/host.h"
 #include "sim/nodes/command_node.h"
 #include "sim/nodes/server_node.h"
@@ -476,7 +477,7 @@ bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings
   return absl::IsCancelled(RunOn(host, config, silent).status());
 }
 
-absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& given) {
+static absl::StatusOr<RunResult> RunInRoot(const RunConfig& config, const RunSurroundings& given) {
   // The run's directory is outside the root of a pack.
   const ScopedFd directory(config.pack.empty() ? -1 : open(given.directory.c_str(), O_PATH | O_CLOEXEC));
   RunSurroundings surroundings = given;
@@ -499,6 +500,13 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& gi
   }
   RunHost host(config, surroundings.save_start == nullptr ? StartUse::kNone : StartUse::kSave, surroundings.save_start);
   return RunOn(host, config, surroundings);
+}
+
+absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& given) {
+  absl::StatusOr<RunResult> result = RunInRoot(config, given);
+  CheckInputs();
+  if (ChangedInput().empty()) return result;
+  return absl::FailedPreconditionError(Concat(EscapeForTerminal(ChangedInput()), " changed while gyre ran."));
 }
 
 }  // namespace gyre

@@ -11,6 +11,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "tools/base/console.h"
@@ -24,8 +26,6 @@ namespace {
 constexpr std::string_view kSafeNestedFields[] = {
     "after", "archives", "date",  "digest", "directory", "files",   "hidden", "home",   "image",
     "kind",  "left-out", "names", "node",   "nodes",     "restart", "source", "target", "test-commands"};
-
-std::string PlaceholderOf(const Secret& secret) { return Concat("{{secret:", secret.name, ":", secret.checksum, "}}"); }
 
 enum class TextScope : uint8_t { kAll, kUnsafe };
 
@@ -78,6 +78,8 @@ std::optional<std::string> ValueInFile(const Secret& secret) {
 
 }  // namespace
 
+std::string PlaceholderOf(const Secret& secret) { return Concat("{{secret:", secret.name, ":", secret.checksum, "}}"); }
+
 Secret MakeSecret(std::string name, std::string value, std::string file) {
   std::string checksum = DigestOf(value).Hex().substr(0, 2);
   return {std::move(name), std::move(value), std::move(file), std::move(checksum)};
@@ -87,6 +89,23 @@ void AddPassedSecrets(const std::vector<std::string>& env_options, std::vector<S
   for (const std::string& name : env_options) {
     const char* const value = name.find('=') == std::string::npos ? std::getenv(name.c_str()) : nullptr;
     if (value != nullptr && LooksSecret(name, value)) secrets->push_back(MakeSecret(name, value));
+  }
+}
+
+void NoteTypedSecrets(const std::vector<std::string>& words) {
+  for (size_t i = 1; i < words.size() && words[i] != "--"; ++i) {
+    if (words[i - 1] != "--env" && !words[i].starts_with("--env=")) continue;
+    const std::pair<std::string, std::string> variable =
+        absl::StrSplit(absl::StripPrefix(words[i], "--env="), absl::MaxSplits('=', 1));
+    const auto& [name, value] = variable;
+    // Tests often have a URL with a short password, or with none.
+    std::string secret = value;
+    if (const size_t at = value.rfind('@'); at != std::string::npos && value.find("://") < at) {
+      const size_t start = value.find_last_of(":/", at) + 1;
+      secret = value.substr(start, at - start);
+    }
+    const bool is_searched = secret.size() >= kMinSearchedSecretBytes && !value.starts_with('/');
+    if (is_searched && LooksSecret(name, value)) setenv(name.c_str(), value.c_str(), 1);
   }
 }
 

@@ -20,10 +20,13 @@ struct Secret {
   std::string checksum = {};
 };
 Secret MakeSecret(std::string name, std::string value, std::string file = "");
+std::string PlaceholderOf(const Secret& secret);
 
-// Adds the secrets that --env NAME copies from the shell. A value that is typed as --env NAME=VALUE is stored as typed.
+// Adds the secrets that --env NAME copies from the shell.
 void AddPassedSecrets(const std::vector<std::string>& env_options, std::vector<Secret>* secrets);
 
+// Treats each --env NAME=VALUE of gyre's command line that looks secret as a variable of gyre's own environment.
+void NoteTypedSecrets(const std::vector<std::string>& words);
 // The variables of gyre's own environment that look secret, and are long enough to search for.
 std::vector<Secret> CallersSecrets();
 ValueMasker MaskerOf(const std::vector<Secret>& secrets);

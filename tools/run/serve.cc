@@ -56,8 +56,6 @@ Program ServedProgramOf(const RunConfig& config, const NodeConfig& node) {
 }
 
 std::vector<SetupRequest> SetupWithServers(const RunConfig& config, std::vector<SetupRequest> setup) {
-  // Computing takes almost no virtual time, so a server needs longer only if it sleeps or waits for another node.
-  constexpr Duration kTimeToListen = Seconds(2);
   const auto listen = [&](const NodeConfig& node, std::optional<Duration> patience, std::vector<size_t> after) {
     setup.push_back({node.name, Json::ObjectOf({{"type", "listen"}}), "listen_ok", std::move(after)});
     if (patience.has_value()) setup.back().body.Set("patience", patience->ns());

@@ -10,6 +10,11 @@
 
 namespace gyre {
 
+// Computing takes almost no virtual time, so a server needs longer only if it sleeps or waits for another node.
+inline constexpr Duration kTimeToListen = Seconds(2);
+inline constexpr char kViewAdvice[] =
+    "To start it in a private copy of this directory, add `--files .`, or `files = [\".\"]` in gyre.toml.";
+
 // The node's program, with its placeholders replaced and with GYRE_NODE and the related environment variables.
 Program ServedProgramOf(const RunConfig& config, const NodeConfig& node);
 

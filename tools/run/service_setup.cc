@@ -14,6 +14,7 @@
 #include "tools/base/console.h"
 #include "tools/base/interrupt.h"
 #include "tools/run/pack_root.h"
+#include "tools/run/serve.h"
 #include "tools/run/worker_pool.h"
 #include "workloads/program.h"
 
@@ -80,6 +81,7 @@ absl::StatusOr<FinishedSetup> RunSetup(const RunConfig& config, const NodeSpec& 
   const Json result = ParseJson(ended.line).value_or(Json("it was interrupted."));
   if (result.is_string()) {
     std::string text = Concat("--setup ", spec.name, ": ", result.AsString());
+    if (config.directory.empty()) text += Concat("\nThe command ran in its own directory. ", kViewAdvice);
     MaskerOf(config.secrets).Mask(&text);
     return absl::FailedPreconditionError(text);
   }

@@ -10,7 +10,7 @@
 #include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "tools/run/project.h"
+#include "sim/base/project.h"
 
 namespace gyre {
 

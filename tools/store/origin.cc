@@ -11,11 +11,12 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "sim/host/host.h"
+#include "tools/base/console.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/provenance.h"
-#include "tools/run/project.h"
 #include "tools/store/run_record.h"
 #include "tools/store/seed_paths.h"
 
@@ -28,11 +29,6 @@ constexpr std::pair<const char*, std::string RunOrigin::*> kOriginTexts[] = {
     {"project", &RunOrigin::project}, {"store", &RunOrigin::store},   {"home", &RunOrigin::home},
     {"account", &RunOrigin::account}, {"kernel", &RunOrigin::kernel}, {"cpu", &RunOrigin::cpu}};
 
-std::string RealPathOf(const std::string& path) {
-  std::error_code ignored;
-  return fs::canonical(path, ignored);
-}
-
 bool IsInside(const std::string& path, const std::string& directory) { return path.starts_with(directory + "/"); }
 
 std::string AccountOf(uint32_t user) {
@@ -44,19 +40,13 @@ std::string AccountOf(uint32_t user) {
   return "";
 }
 
-// A directory such as / or /usr holds more than the user's files.
-bool CanMove(const std::string& directory) {
-  constexpr std::string_view kShared[] = {"/", "/etc", "/home", "/opt", "/tmp", "/usr", "/var", "/var/tmp"};
-  return directory.starts_with('/') && std::ranges::count(kShared, directory) == 0;
-}
-
 // The first candidate that has the most of the files that the run read below `recorded`, other than below `except`.
 std::string BestMatch(const RunRecord& record, const std::string& recorded, const std::string& except,
                       const std::vector<std::string>& candidates) {
   std::string best = recorded;
   int64_t most = -1;
   for (const std::string& candidate : candidates) {
-    if (!CanMove(candidate) || !IsDirectory(candidate)) continue;
+    if (!CanBeProject(candidate) || !IsDirectory(candidate)) continue;
     const int64_t count = std::ranges::count_if(record.manifest, [&](const auto& file) {
       const std::string& path = file.first;
       return IsInside(path, recorded) && (except.empty() || !IsInside(path, except)) &&
@@ -67,14 +57,14 @@ std::string BestMatch(const RunRecord& record, const std::string& recorded, cons
   return best;
 }
 
-std::string FindProject(const RunRecord& record, const std::string& store) {
+std::string FindMovedProject(const RunRecord& record, const std::string& store) {
   const RunOrigin& origin = *record.origin;
   std::vector<std::string> candidates;
   if (IsInside(origin.store, origin.project) && store.ends_with(origin.store.substr(origin.project.size()))) {
     candidates.push_back(store.substr(0, store.size() - (origin.store.size() - origin.project.size())));
   }
   const std::string current = RealPathOf(".");
-  candidates.insert(candidates.end(), {CheckoutOf(current), current, origin.project});
+  candidates.insert(candidates.end(), {Project::Around(current).root(), current, origin.project});
   return BestMatch(record, origin.project, "", candidates);
 }
 
@@ -115,7 +105,7 @@ void ShowRecordedUser(const RunOrigin& origin, RunConfig* config) {
 
 RunOrigin OriginOf(const RunConfig& config) {
   RunOrigin origin;
-  origin.project = ProjectOfRun(config);
+  origin.project = ProjectOfRun(config).root();
   origin.home = CallersVariable("HOME");
   origin.user = config.relocation.ShownUser();
   origin.group = config.relocation.ShownGroup();
@@ -144,6 +134,25 @@ std::optional<RunOrigin> OriginFromJson(const Json* json) {
   return origin;
 }
 
+absl::StatusOr<std::string> CheckoutForRun(const RunRecord& record, const std::string& directory) {
+  const std::string recorded = record.origin.value_or(RunOrigin()).project;
+  const Project around = Project::Around(directory);
+  std::vector<std::string> candidates = {RealPathOf(directory)};
+  while (candidates.back().size() > around.root().size())
+    candidates.push_back(fs::path(candidates.back()).parent_path());
+  const std::string best = CanBeProject(candidates[0]) ? BestMatch(record, recorded, "", candidates) : candidates[0];
+  std::string lacking;
+  for (const auto& [path, hash] : record.manifest) {
+    if (!IsInside(path, recorded)) continue;
+    lacking = path.substr(recorded.size() + 1);
+    if (Exists(Concat(best, "/", lacking))) return best;
+  }
+  if (lacking.empty()) return best;
+  return absl::NotFoundError(Concat("--project: ", ShellWord(directory),
+                                    " has none of the files that the run read, such as ", ShellWord(lacking),
+                                    ". Give the checkout that has them, and build it first."));
+}
+
 void Relocate(const std::string& directory, const std::string& project, RunRecord* record) {
   if (!record->origin.has_value()) return;
   RunOrigin& origin = *record->origin;
@@ -152,11 +161,12 @@ void Relocate(const std::string& directory, const std::string& project, RunRecor
   const bool has_moved = store != origin.store;
   Relocation moves;
   const std::string recorded_project = origin.project;
-  if (CanMove(origin.project) && (has_moved || !project.empty())) {
-    origin.project = project.empty() ? FindProject(*record, store) : RealPathOf(project);
+  if (CanBeProject(origin.project) && (has_moved || !project.empty())) {
+    origin.project = project.empty() ? FindMovedProject(*record, store)
+                                     : CheckoutForRun(*record, project).value_or(RealPathOf(project));
     if (origin.project != recorded_project) moves.directories.push_back({recorded_project, origin.project});
   }
-  if (CanMove(origin.home) && origin.home != recorded_project && (has_moved || !IsDirectory(origin.home))) {
+  if (CanBeProject(origin.home) && origin.home != recorded_project && (has_moved || !IsDirectory(origin.home))) {
     std::string home = BestMatch(*record, origin.home, recorded_project, {CallersVariable("HOME"), origin.home});
     // A checkout that has stayed in the old home directory must not be covered by the new one.
     if (home != origin.home && moves.directories.empty()) moves.directories.push_back({origin.project, origin.project});

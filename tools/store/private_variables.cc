@@ -157,6 +157,22 @@ void RestoreBlanks(Environment* env) {
   }
 }
 
+void TakeBlanksFromCaller(RunConfig* config) {
+  std::vector<Program*> programs = ProgramsOf(*config);
+  for (NodeConfig& node : config->nodes) {
+    if (node.container.has_value() && node.program.has_value()) programs.push_back(&*node.program);
+  }
+  for (Program* program : programs) {
+    for (auto& [name, value] : program->env) {
+      const std::string own = CallersVariable(name.c_str());
+      if (value.size() <= kMaxSwitchBytes || value.find_first_not_of('x') != std::string::npos || own.empty()) continue;
+      value = own;
+      if (std::ranges::count(config->secrets, name, &Secret::name) == 0 && HoldsCredential({name, own}))
+        config->secrets.push_back(MakeSecret(name, own));
+    }
+  }
+}
+
 bool HoldsCredential(const PrivateVariable& variable) {
   std::string text = absl::StrReplaceAll(variable.value, {{";", " "}});
   return LooksSecret(variable.name, variable.value) || MaskCredentials(&text) || HasPrivateKey(variable.value);

@@ -31,6 +31,8 @@ enum class BlankForm : uint8_t {
 };
 absl::StatusOr<RunConfig> WithBlanks(RunConfig config, const std::vector<PrivateVariable>& variables, BlankForm blank);
 void RestoreBlanks(Environment* env);
+// Gives each variable with a plain blank the value that it has in the caller's environment, if any.
+void TakeBlanksFromCaller(RunConfig* config);
 
 // Whether a needed variable must still not be stored, such as a connection string with a password.
 bool HoldsCredential(const PrivateVariable& variable);

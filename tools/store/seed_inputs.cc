@@ -7,10 +7,10 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
+#include "sim/base/project.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/provenance.h"
 #include "tools/resolve/user_command.h"
-#include "tools/run/project.h"
 
 namespace gyre {
 namespace {
@@ -31,7 +31,7 @@ Environment ShellOf(const NodeConfig& node) {
 
 bool IsHiddenInput(const RunConfig& config, const std::string& path) {
   return std::ranges::any_of(config.nodes, [&](const NodeConfig& node) {
-    const auto hides = [&](const std::string& directory) { return IsWithin(path, directory); };
+    const auto hides = [&](const std::string& directory) { return IsAtOrBelow(path, directory); };
     return node.workspace.has_value() && std::ranges::any_of(node.workspace->hidden, hides);
   });
 }
@@ -41,11 +41,11 @@ bool IsHiddenInput(const RunConfig& config, const std::string& path) {
 void SummarizeOtherInputs(RunRecord* record) {
   if (!record->other_inputs.empty()) return;
   const RunRecord whole = *record;
-  const std::string project = whole.origin.has_value() ? whole.origin->project : ProjectOfRun(whole.config);
+  const Project project = whole.origin.has_value() ? Project(whole.origin->project) : ProjectOfRun(whole.config);
   std::erase_if(record->manifest, [&](const auto& file) {
     const std::string& path = file.first;
-    const bool is_dotfile = IsHome(project) && path.starts_with(project + "/.");
-    return !IsWithin(path, project) || is_dotfile || IsOfPackage(path, project) || IsHiddenInput(whole.config, path) ||
+    const bool is_dotfile = IsHome(project.root()) && path.starts_with(project.root() + "/.");
+    return !project.Contains(path) || is_dotfile || project.IsPackage(path) || IsHiddenInput(whole.config, path) ||
            std::filesystem::path(path).lexically_normal().string() != path;
   });
   record->other_inputs = HashOfOtherInputs(whole, *record);

@@ -13,11 +13,11 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/provenance.h"
 #include "tools/run/config_fields.h"
-#include "tools/run/project.h"
 #include "tools/store/private_variables.h"
 
 namespace gyre {
@@ -39,11 +39,6 @@ fs::path DirectoryOf(const std::string& seed_file) {
   std::error_code failed;
   const fs::path whole = fs::weakly_canonical(fs::absolute(seed_file, failed), failed);
   return failed ? fs::path(seed_file).parent_path() : whole.parent_path();
-}
-
-std::string Relative(const std::string& path, const fs::path& directory) {
-  if (!path.starts_with('/') || IsSystem(path)) return path;
-  return fs::path(path).lexically_relative(directory).string();
 }
 
 std::string Absolute(const std::string& path, const fs::path& directory) {
@@ -80,9 +75,10 @@ std::string FindOnPath(const std::string& name) {
 void MoveToCurrentWorktree(const fs::path& seeds, RunRecord* record) {
   RunConfig& config = record->config;
   const std::string tested = config.found_by.directory.empty() ? TestDirectoryOf(config) : config.found_by.directory;
-  const std::string checkout = CheckoutOf(tested.empty() ? seeds.string() : tested);
-  const Relocation move = {{{checkout, CurrentWorktreeOf(checkout)}}};
-  if (move.directories[0].real == checkout) return;
+  const Project saved = Project::Around(tested.empty() ? seeds.string() : tested);
+  const Project current = Project::Around(".");
+  if (saved.root() == current.root() || !saved.SharesRepositoryWith(current)) return;
+  const Relocation move = {{{saved.root(), current.root()}}};
   for (Program* program : ProgramsOf(config)) *program = move.ToReal(*program);
   for (std::string* path : PathsOf(record)) *path = move.ToReal(*path);
   for (std::string* text : TypedTextsOf(&config)) *text = move.ToReal(*text);
@@ -123,28 +119,36 @@ void MakePathsRelative(const std::string& seed_file, RunRecord* record) {
   // A seed file runs with the files and the user of whoever replays it.
   const Relocation relocation = std::exchange(record->config.relocation, {});
   record->config.pack.clear();
-  const std::string project = std::exchange(record->origin, {}).value_or(RunOrigin()).project;
-  Relocation shorten;
-  if (IsWithin(home, home)) shorten.directories.push_back({home, std::string(kHome)});
-  if (IsWithin(project, project)) shorten.directories.push_back({project, Concat(kHere, Relative(project, directory))});
+  const std::optional<RunOrigin> origin = std::exchange(record->origin, {});
+  const Project project = origin.has_value() ? Project(origin->project) : ProjectOfRun(record->config);
+  const auto relative = [&](const std::string& path) {
+    return !path.starts_with('/') || project.IsSystem(path) ? path
+                                                            : fs::path(path).lexically_relative(directory).string();
+  };
+  Relocation shorten_project;
+  if (CanBeProject(project.root()))
+    shorten_project.directories = {{project.root(), Concat(kHere, relative(project.root()))}};
+  Relocation shorten = shorten_project;
+  if (CanBeProject(home)) shorten.directories.push_back({home, std::string(kHome)});
   for (std::string* text : TypedTextsOf(&record->config)) *text = shorten.ToReal(*text);
   for (Program* program : ProgramsOf(record->config)) {
     *program = relocation.WithRealArguments(*program);
     const std::string name = fs::path(program->bin).filename();
     const bool is_installed =
-        !program->bin.starts_with("/usr/") && !IsInProject(program->bin) && FindOnPath(name) == program->bin;
-    program->bin = is_installed ? Concat(kOnPath, name) : Relative(program->bin, directory);
+        !program->bin.starts_with("/usr/") && !project.Contains(program->bin) && FindOnPath(name) == program->bin;
+    program->bin = is_installed ? Concat(kOnPath, name) : relative(program->bin);
     program->interpreter.clear();
     for (std::string& arg : program->args) {
-      if (arg.starts_with('/') && !IsSystem(arg) && Exists(arg)) arg = Concat(kHere, Relative(arg, directory));
+      if (arg.starts_with('/') && !project.IsSystem(arg) && Exists(arg)) arg = Concat(kHere, relative(arg));
+      arg = shorten_project.ToReal(arg);  // as in --config=PATH
     }
     std::erase_if(program->env, [](const auto& variable) { return variable.first == kLibraryPath; });
     EditPathLists(&program->env, [&](const std::string& path) {
-      if (path != home && IsInProject(path)) return Concat(kHere, Relative(path, directory));
-      return IsWithin(path, home) ? Concat(kHome, path.substr(home.size())) : path;
+      if (path != home && project.Contains(path)) return Concat(kHere, relative(path));
+      return CanBeProject(home) && IsAtOrBelow(path, home) ? Concat(kHome, path.substr(home.size())) : path;
     });
   }
-  for (std::string* path : PathsOf(record)) *path = Relative(*path, directory);
+  for (std::string* path : PathsOf(record)) *path = relative(*path);
   std::sort(record->manifest.begin(), record->manifest.end());
   record->result.store.clear();
 }
@@ -155,6 +159,12 @@ void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
     if (word.starts_with(kHome)) return CallersVariable("HOME") + word.substr(kHome.size());
     return word.starts_with(kHere) ? Absolute(word.substr(kHere.size()), directory) : word;
   };
+  // Inside a longer text, the path of the project may be followed by anything.
+  const std::string& project = record->config.project;
+  const Relocation lengthen = {{{Concat(kHere, project), Absolute(project, directory)}}};
+  const auto expand_all = [&](const std::string& text) {
+    return absl::StrReplaceAll(lengthen.ToReal(text), {{ToAbsl(kHere), directory.string() + "/"}});
+  };
   // A standalone node leaves it to the kernel to find the interpreter.
   const bool is_standalone = HasNode(record->config, &NodeTraits::is_standalone);
   for (Program* program : ProgramsOf(record->config)) {
@@ -162,14 +172,14 @@ void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
                                                      : Absolute(program->bin, directory);
     std::vector<std::string> ignored;
     if (!is_standalone) program->interpreter = InterpreterOf(program->bin, &ignored);
-    for (std::string& arg : program->args) arg = expand(arg);
+    for (std::string& arg : program->args) arg = expand_all(expand(arg));
     EditPathLists(&program->env, expand);
     RestoreBlanks(&program->env);
     AddCallersVariables(&program->env);
   }
   for (std::string* path : PathsOf(record)) *path = Absolute(*path, directory);
   for (std::string* text : TypedTextsOf(&record->config)) {
-    absl::StrReplaceAll({{ToAbsl(kHere), directory.string() + "/"}, {ToAbsl(kHome), CallersVariable("HOME")}}, text);
+    *text = absl::StrReplaceAll(expand_all(*text), {{ToAbsl(kHome), CallersVariable("HOME")}});
   }
   MoveToCurrentWorktree(directory, record);
   std::sort(record->manifest.begin(), record->manifest.end());

@@ -15,6 +15,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/input_watch.h"
 #include "sim/base/scoped_fd.h"
 #include "tools/run/run_files.h"
 
@@ -70,7 +71,9 @@ bool IsTheUsers(const std::string& path) {
 
 // Makes `place`, a directory of the store.
 absl::Status MakePlace(const std::string& store, const std::string& place) {
+  const bool is_new = !Exists(store);
   if (absl::Status status = MakeDirectories(place); !status.ok()) return CannotStore(status);
+  if (is_new) RefreshListings();
   const std::string gitignore = Concat(store, "/.gitignore");
   if (!Exists(gitignore)) WriteFileAtomically(gitignore, kGitignore).IgnoreError();  // Runs do not need it.
   return absl::OkStatus();

@@ -26,6 +26,7 @@
 #include "sim/host/disk/disk.h"
 #include "sim/host/disk/power_failure.h"
 #include "sim/host/files/paths.h"
+#include "sim/host/files/private_files.h"
 #include "sim/host/files/reserved_room.h"
 #include "sim/host/tracee/descriptors.h"
 
@@ -44,7 +45,9 @@ bool IsOnDisk(Call& call, int file, const struct stat& status) {
   if (node.disk->log().is_full()) {
     node.FindLeak("disk", "many-unsynced-files", {}, &call.thread);
   }
-  if (node.volume_device != 0 && status.st_dev == node.volume_device) return true;
+  // Python rebuilds the project's cache in each run, which a deployed server does not.
+  if (status.st_dev == node.view_device && absl::StrContains(PathOfDescriptor(file), "/__pycache__")) return false;
+  if (node.IsDisk(status.st_dev)) return true;
   if (node.volume_device == 0) {
     node.Find("disk", "no-disk");
     return false;
@@ -132,6 +135,7 @@ DiskName DiskNameOf(Call& call, int dirfd, const std::string& path) {
   DiskName found{ResolvePath(call.node, *call.thread.process, dirfd, directory, true), name};
   struct stat status;
   const bool on_disk = found.directory.valid() && fstat(found.directory.get(), &status) == 0 &&
+                       !(status.st_dev == call.node.view_device && IsCache(name)) &&
                        IsOnDisk(call, found.directory.get(), status);
   if (!on_disk) found.directory.Reset();
   return found;
@@ -239,7 +243,7 @@ std::vector<Mapping> SharedFiles(const Call& call, uint64_t from, uint64_t size)
   std::vector<Mapping> mappings = ReadMappings(call.pid());
   std::erase_if(mappings, [&](const Mapping& mapping) {
     const bool touches = mapping.start < from + size && from < mapping.end;
-    return !touches || !mapping.shared || mapping.inode == 0 || mapping.device != call.node.volume_device;
+    return !touches || !mapping.shared || mapping.inode == 0 || !call.node.IsDisk(mapping.device);
   });
   return mappings;
 }
@@ -454,8 +458,10 @@ std::optional<Outcome> BeforeRead(Call& call, int fd) {
   const ScopedFd file = SeeDescriptor(*call.thread.process, fd);
   struct stat status;
   const bool on_disk = fstat(file.get(), &status) == 0 && S_ISREG(status.st_mode) && status.st_size > 0 &&
-                       status.st_dev == call.node.volume_device;
-  if (!on_disk || !call.node.disk->Strikes(DiskFault::kReadError)) return std::nullopt;
+                       call.node.IsDisk(status.st_dev);
+  const bool is_source = on_disk && status.st_dev == call.node.view_device &&
+                         (IsUntouched(call.node, status) || !IsOnDisk(call, file.get(), status));
+  if (!on_disk || is_source || !call.node.disk->Strikes(DiskFault::kReadError)) return std::nullopt;
   Report(call, "EIO", file.get());
   return Return(-EIO);
 }

@@ -27,6 +27,7 @@
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/project_files.h"
 #include "sim/host/files/sealed_files.h"
+#include "sim/host/files/steady_files.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/init/fault_command.h"
 #include "sim/init/random_key.h"
@@ -154,18 +155,24 @@ void StampMade(Call& call) {
   if (!call.node.has_inotify) StampTimes(call.node, file.get(), status);
 }
 
+bool ReadsMachinesFile(const NodeState& node, uint64_t flags, const struct stat& status) {
+  if (!S_ISREG(status.st_mode) || (flags & O_ACCMODE) == O_WRONLY || (flags & O_TRUNC) != 0) return false;
+  if (!node.private_files) return (flags & O_ACCMODE) == O_RDONLY;
+  return !IsPrivate(node, status) || IsUntouched(node, status) || !HasUpperInode(status.st_ino);
+}
+
 void NoteInManifest(Call& call, const Opening& opening, const struct stat& status) {
   const NodeSpec& spec = *call.node.spec;
   if (spec.container.has_value()) {
     // By its real path, since a symbolic link of the image may lead into a mount.
     const bool may_be_mounted = S_ISREG(status.st_mode) && !spec.container->mounts.empty();
-    if (may_be_mounted) call.node.NoteOpened(PathOfDescriptor(opening.opened.file.get()));
-  } else if ((opening.flags & O_ACCMODE) != O_RDONLY) {
+    if (may_be_mounted) NoteOpened(call.node, PathOfDescriptor(opening.opened.file.get()));
+  } else if (!ReadsMachinesFile(call.node, opening.flags, status)) {
     return;
   } else if (opening.path.starts_with('/')) {
-    call.node.NoteOpened(call.thread.process->changed_root ? opening.opened.name : opening.path);
-  } else if (spec.command.has_value()) {
-    call.node.NoteOpened(PathOfDescriptor(opening.opened.file.get()));
+    NoteOpened(call.node, call.thread.process->changed_root ? opening.opened.name : opening.path);
+  } else {
+    NoteOpened(call.node, PathOfDescriptor(opening.opened.file.get()));
   }
 }
 
@@ -193,6 +200,7 @@ Outcome OpenFile(Call& call, Opening& opening, const struct stat& status) {
   }
   if (device && (opening.flags & O_PATH) == 0) PrepareTerminalOpen(call, status);
   if (valid) NoteInManifest(call, opening, status);
+  if (!valid && (opening.flags & O_CREAT) == 0) NoteMissing(call.node, opening.opened.name);
   if (valid && (opening.flags & O_ACCMODE) != O_RDONLY) ApplyOwner(call.node, opening.opened.file.get(), status);
   if (const auto fault = BeforeOpen(call, opening.directory, opening.path, opening.opened.file, opening.flags)) {
     return *fault;

@@ -26,6 +26,7 @@
 #include "sim/host/calls/call_row.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/steady_files.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/virtual_pids.h"
 
@@ -151,7 +152,7 @@ bool IsCursor(int64_t position) { return position >= kFirstCursor && position < 
 
 // Leaves the file descriptor at the directory's end. Returns nullopt on an error, and if cursors cannot count the
 // entries.
-std::optional<std::vector<Entry>> ReadSorted(int directory) {
+std::optional<std::vector<Entry>> ReadSorted(NodeState& node, int directory, const struct stat& status) {
   if (lseek(directory, 0, SEEK_SET) != 0) return std::nullopt;
   std::string bytes;
   char piece[32768];
@@ -164,6 +165,7 @@ std::optional<std::vector<Entry>> ReadSorted(int directory) {
     lseek(directory, 0, SEEK_SET);
     return std::nullopt;
   }
+  RestoreListing(node, directory, status, &entries);
   // The kernel does not clear the padding after a name.
   for (Entry& entry : entries) Rename(&entry, std::string(NameOf(entry)));
   std::sort(entries.begin(), entries.end(), ByName);
@@ -203,12 +205,12 @@ std::optional<Outcome> ListSorted(Call& call, const struct stat& status) {
   size_t next = static_cast<size_t>(position) & ((size_t{1} << kIndexBits) - 1);
   const std::tuple<uint32_t, uint64_t, uint64_t> key(id, status.st_dev, status.st_ino);
   if (position == 0 || !node.listings.contains(key)) {
-    std::optional<std::vector<Entry>> entries = ReadSorted(directory.get());
+    std::optional<std::vector<Entry>> entries = ReadSorted(node, directory.get(), status);
     if (!entries.has_value()) return std::nullopt;
     const auto is_dots = [](const Entry& entry) { return NameOf(entry) == "." || NameOf(entry) == ".."; };
     const auto known = node.files.find({status.st_dev, status.st_ino});
     // An ascending order of the node's own files would hide the bug of a program that forgets to sort them.
-    if (status.st_dev == node.volume_device) {
+    if (node.IsDisk(status.st_dev)) {
       std::reverse(std::stable_partition(entries->begin(), entries->end(), is_dots), entries->end());
     }
     // ext4 lists by a hash of the name, which each file system salts differently.

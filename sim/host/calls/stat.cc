@@ -22,6 +22,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "sim/base/project.h"
 #include "sim/host/calls/call_row.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/files/cgroup_files.h"
@@ -31,6 +32,7 @@
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/reserved_room.h"
+#include "sim/host/files/steady_files.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/node_addresses.h"
 #include "sim/host/tracee/processors.h"
@@ -44,21 +46,17 @@ constexpr uint64_t kMachineBlocks = 1 << 20;
 constexpr uint64_t kVolumeFiles = 1 << 18;
 constexpr int kVolumeId = 0x67797265;
 
-// Directories whose files are the machine's in every run.
-constexpr const char* kSystemPrefixes[] = {"/bin/", "/boot/", "/etc/",  "/lib/", "/lib32/", "/lib64/",
-                                           "/opt/", "/proc/", "/sbin/", "/sys/", "/usr/"};
-
-// Whether the path names such a file. The processors and network interfaces in /sys are the node's own.
+// Whether the path names a file that is the machine's in every run. The processors and network interfaces in /sys are
+// the node's own.
 bool IsMachines(const NodeState& node, const Process& process, const std::string& path) {
-  const bool owns_any = node.spec->container.has_value() || node.spec->command.has_value();
+  const bool owns_any = node.spec->container.has_value() || node.spec->command.has_value() || node.owns_system_path;
   if (owns_any && !absl::StartsWith(path, "/proc/") && !absl::StartsWith(path, "/sys/")) {
     return false;  // An image's files are the node's own, wherever they are, and so is the directory of a command.
   }
   if (path.starts_with(kCgroupDirectory) && HasCgroup(node.spec->container)) return false;
   if (path.starts_with(kInterfaceDirectory) || path.starts_with(kVirtualInterfaceDirectory)) return false;
-  return !process.changed_root && !absl::StartsWith(path, kProcessorDirectory) &&
-         std::any_of(std::begin(kSystemPrefixes), std::end(kSystemPrefixes),
-                     [&](const char* prefix) { return absl::StartsWith(path, prefix); });
+  return !process.changed_root && !absl::StartsWith(path, kProcessorDirectory) && IsInSystemDirectory(path) &&
+         path.rfind('/') > 0;
 }
 
 // Whether a path below these directories leads to /proc: df looks at mtab.
@@ -207,6 +205,27 @@ Outcome PassAndSeal(Call& call, std::string proc_name) {
   });
 }
 
+// Replaces the result of a call that the kernel has made.
+void WriteStatus(Call& call, const FileStatus& status) {
+  struct statx extended = {};
+  extended.stx_mask = STATX_BASIC_STATS;
+  extended.stx_mode = static_cast<uint16_t>(status.fields.st_mode);
+  ToStatx(status, &extended);
+  const uint64_t address = StatCallOf(call).result;
+  call.nr == SYS_statx ? WriteValue(call.pid(), address, extended) : WriteValue(call.pid(), address, status.fields);
+  call.SetResult(0);
+}
+
+// Returns nullopt unless the file was removed from the project while gyre ran.
+std::optional<Outcome> StatRemoved(Call& call, int dirfd, const std::string& path) {
+  const Process& process = *call.thread.process;
+  if (IsMachines(call.node, process, path)) return std::nullopt;
+  const auto status = StatusOfRemoved(call.node, process, AbsolutePath(call.node, process, dirfd, path));
+  const auto sealed = status ? SealedStatus(call.node, process, "", {WithIdsInside(call.node, *status)}) : std::nullopt;
+  if (!sealed.has_value()) return std::nullopt;
+  return PassThen(call, [sealed](Call& made) { WriteStatus(made, *sealed); });
+}
+
 // Go and c-ares keep /etc/hosts in memory until its modification time changes. c-ares compares that time with the time
 // of its last read, so the file must look newer than now.
 Outcome StatChangedHosts(Call& call) {
@@ -216,12 +235,7 @@ Outcome StatChangedHosts(Call& call) {
     status.fields.st_mode = S_IFREG | 0644;
     status.fields.st_nlink = 1;
     status.fields.st_mtim = ToTimespec(call.node.clock.Value(CLOCK_REALTIME) + kSecond);
-    struct statx extended = {};
-    extended.stx_mask = STATX_BASIC_STATS;
-    extended.stx_mode = static_cast<uint16_t>(status.fields.st_mode);
-    ToStatx(status, &extended);
-    const uint64_t address = StatCallOf(call).result;
-    call.nr == SYS_statx ? WriteValue(call.pid(), address, extended) : WriteValue(call.pid(), address, status.fields);
+    WriteStatus(call, status);
   });
 }
 
@@ -265,6 +279,7 @@ Outcome OnStat(Call& call) {
   }
   std::string proc_name;
   if (!known) {
+    if (const std::optional<Outcome> removed = StatRemoved(call, wanted.dirfd, path)) return *removed;
     proc_name = ProcFileAt(call, wanted.dirfd, path, follow);
   } else if (status.st_dev == call.node.proc_device) {
     proc_name = NameInProc(call.node, call.thread, PathOfDescriptor(file.get()), false);

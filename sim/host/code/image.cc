@@ -33,6 +33,7 @@
 #include "sim/host/code/vdso_page.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/project_files.h"
+#include "sim/host/files/steady_files.h"
 #include "sim/host/tracee/code_patcher.h"
 #include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/descriptors.h"
@@ -201,7 +202,7 @@ bool PatchFile(NodeState& node, Process& process, const Mapping& mapping) {
   const std::string file = absl::StrCat("/proc/self/fd/", node.root.get(), mapping.path);
   const auto sites = FindTrapSitesInFile(file, mapping.offset, mapping.end - mapping.start);
   if (!sites.ok()) return false;
-  node.NoteOpened(mapping.path);
+  NoteOpened(node, mapping.path);
   PatchSites(node, process, *sites, mapping);
   return true;
 }
@@ -216,7 +217,7 @@ bool NeedsNoPatch(NodeState& node, const Process& process, int fd, uint64_t offs
   const uint64_t pages = (length + PageSize() - 1) / PageSize() * PageSize();
   const auto sites = FindTrapSitesInFile(absl::StrCat("/proc/self/fd/", file.get()), status, offset, pages);
   if (!sites.ok() || !sites->empty()) return false;
-  node.NoteOpened(PathOfDescriptor(file.get()));
+  NoteOpened(node, PathOfDescriptor(file.get()));
   node.plain_code[{status.st_dev, status.st_ino}] = {FromTimespec(status.st_ctim), offset, length};
   return true;
 }

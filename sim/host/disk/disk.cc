@@ -41,7 +41,7 @@ std::optional<Json> FlipBit(const std::string& directory, uint64_t chance) {
   std::error_code error;
   for (fs::recursive_directory_iterator at(directory, error), end; !error && at != end; at.increment(error)) {
     std::error_code ignored;
-    if (!fs::is_regular_file(at->symlink_status(ignored))) continue;
+    if (!fs::is_regular_file(at->symlink_status(ignored)) || IsCache(at->path().filename().native())) continue;
     const uint64_t size = fs::file_size(at->path(), ignored);
     if (!ignored && size > 0) files.emplace_back(at->path().string(), size);
   }

@@ -36,7 +36,7 @@ void SealTimes(NodeState& node, const Process& process, const FileStatus& real, 
   };
   const bool is_project = node.project_devices.contains(status.st_dev);
   const bool is_untouched = IsUnpacked(node, status.st_dev) && IsUntouched(node, status);
-  const bool is_from_before = IsFromBefore(node, status);
+  const bool is_from_before = IsFromBefore(node, status) || (is_project && FileOf(node, status).is_machines);
   const timespec modified =
       is_from_before ? ToTimespec(TimeFromBefore(node, process, status)) : shown(status.st_mtim, known.changed);
   const bool hides_access =
@@ -69,7 +69,9 @@ std::optional<FileStatus> SealedStatus(NodeState& node, const Process& process, 
   if (real.st_dev == node.proc_device && !proc_name.empty()) {
     SealProcFile(node, proc_name, &sealed);
   } else if (IsPrivate(node, real)) {
-    fields.st_ino = FileOf(node, real).number;
+    const PrivateFile& file = FileOf(node, real);
+    fields.st_ino = file.number;
+    if (file.is_machines) fields.st_size = file.first_size.value_or(real.st_size);
     SealTimes(node, process, status, &sealed);
   } else {
     return std::nullopt;
@@ -83,13 +85,14 @@ std::optional<FileStatus> SealedStatus(NodeState& node, const Process& process, 
     }
   }
   const auto project = node.project_devices.find(real.st_dev);
-  if (project != node.project_devices.end() && project->second.has_value() && IsUntouched(node, real)) {
+  if (project != node.project_devices.end() && project->second.has_value() &&
+      (IsUntouched(node, real) || FileOf(node, real).is_machines)) {
     fields.st_uid = project->second->user;
     fields.st_gid = project->second->group;
   }
   // A C library then writes each line at once, and none is lost when the program is killed.
   if (node.assertions.Is(real)) fields.st_blksize = 1;
-  if (S_ISREG(real.st_mode)) fields.st_blocks = BlocksOf(real.st_size);
+  if (S_ISREG(real.st_mode)) fields.st_blocks = BlocksOf(fields.st_size);
   fields.st_dev = DeviceOf(node, real.st_dev);
   return sealed;
 }

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,7 +14,9 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/owned_directory.h"
 #include "sim/base/scoped_fd.h"
+#include "sim/host/files/steady_files.h"
 
 namespace gyre {
 namespace {
@@ -36,7 +39,7 @@ int CopyTree(NodeState& node, const std::string& from, const std::string& to) {
   struct stat status = {};
   if (stat(from.c_str(), &status) != 0) return errno;
   if (S_ISREG(status.st_mode)) {
-    node.NoteOpened(from);
+    NoteOpened(node, from);
     return CopyContent(from, to, (status.st_mode & S_IXUSR) != 0 ? 0755 : 0644);
   }
   if (!S_ISDIR(status.st_mode)) return 0;
@@ -56,24 +59,41 @@ struct ArchiveHeader {
   size_t content_bytes;
 };
 
-void AddToArchive(const std::string& root, const std::string& below, std::string* archive) {
-  std::vector<std::string> names = ListDirectory(root + below).value_or(std::vector<std::string>());
-  std::ranges::sort(names);
-  for (const std::string& name : names) {
-    const std::string path = Concat(below, "/", name);
+// overlayfs marks a removed file with a character device.
+constexpr mode_t kRemoved = S_IFCHR;
+
+void AddEntry(mode_t mode, const std::string& path, const std::string& content, std::string* archive) {
+  const ArchiveHeader header = {mode, path.size(), content.size()};
+  archive->append(reinterpret_cast<const char*>(&header), sizeof header).append(path).append(content);
+}
+
+// Whether the directory has replaced one of the lower layer.
+bool IsOpaque(const std::string& path) {
+  return lgetxattr(path.c_str(), "user.overlay.opaque", nullptr, 0) > 0 ||
+         lgetxattr(path.c_str(), "trusted.overlay.opaque", nullptr, 0) > 0;
+}
+
+void AddToArchive(const std::string& directory, const std::string& target, std::string* archive) {
+  for (const std::string& name : ListDirectory(directory).value_or(std::vector<std::string>())) {
+    const std::string path = Concat(directory, "/", name);
+    const std::string copy = Concat(target, "/", name);
     struct stat status = {};
-    if (lstat((root + path).c_str(), &status) != 0) continue;
+    if (lstat(path.c_str(), &status) != 0) continue;
     std::error_code ignored;
-    const std::string content = S_ISREG(status.st_mode) ? ReadFile(root + path).value_or("")
-                                                        : std::filesystem::read_symlink(root + path, ignored).string();
-    const ArchiveHeader header = {status.st_mode, path.size(), content.size()};
-    archive->append(reinterpret_cast<const char*>(&header), sizeof header).append(path).append(content);
-    if (S_ISDIR(status.st_mode)) AddToArchive(root, path, archive);
+    const std::string content =
+        S_ISREG(status.st_mode) ? ReadFile(path).value_or("") : std::filesystem::read_symlink(path, ignored).string();
+    if (S_ISDIR(status.st_mode) && IsOpaque(path)) AddEntry(kRemoved, copy, "", archive);
+    AddEntry(status.st_mode, copy, content, archive);
+    if (S_ISDIR(status.st_mode)) AddToArchive(path, copy, archive);
   }
 }
 
 // Sets errno if it fails. Sockets and pipes are left out.
 bool Create(const std::string& path, mode_t mode, std::string_view content) {
+  struct stat old = {};
+  const bool exists = lstat(path.c_str(), &old) == 0;
+  if (S_ISDIR(old.st_mode) && S_ISDIR(mode)) return old.st_mode == mode || chmod(path.c_str(), mode & 0777) == 0;
+  if (exists) RemoveTree(path);
   if (S_ISLNK(mode)) return symlink(std::string(content).c_str(), path.c_str()) == 0;
   if (S_ISDIR(mode)) return mkdir(path.c_str(), S_IRWXU) == 0 && chmod(path.c_str(), (mode & 0777) | S_IRWXU) == 0;
   if (!S_ISREG(mode)) return true;
@@ -86,31 +106,40 @@ bool Create(const std::string& path, mode_t mode, std::string_view content) {
   return file.valid() && fchmod(file.get(), mode & 0777) == 0;
 }
 
-absl::Status Extract(std::string_view archive, const std::string& directory) {
+}  // namespace
+
+absl::Status ExtractArchive(std::string_view archive, const std::string& home, const std::string& view) {
   for (ArchiveHeader header = {}; !archive.empty(); archive.remove_prefix(header.content_bytes)) {
     std::memcpy(&header, archive.data(), sizeof header);
     const std::string path(archive.substr(sizeof header, header.path_bytes));
     archive.remove_prefix(sizeof header + header.path_bytes);
-    if (Create(directory + path, static_cast<mode_t>(header.mode), archive.substr(0, header.content_bytes))) continue;
-    return absl::FailedPreconditionError(Concat("--setup: ", FileError("copy", path.substr(1), errno).message(), "."));
+    const std::string file = (ArchivePart{path[0]} == ArchivePart::kHome ? home : view) + path.substr(1);
+    if (Create(file, static_cast<mode_t>(header.mode), archive.substr(0, header.content_bytes))) continue;
+    return absl::FailedPreconditionError(Concat("--setup: ", FileError("copy", path.substr(2), errno).message(), "."));
   }
   return absl::OkStatus();
 }
 
-}  // namespace
-
-std::string ArchiveOf(const std::string& directory) {
+// Each path begins with the letter of its part.
+std::string ArchiveOf(const std::string& directory, ArchivePart part) {
   std::string archive;
-  AddToArchive(directory, "", &archive);
+  AddToArchive(directory, {static_cast<char>(part)}, &archive);
   return archive;
 }
 
+void LinkProjectFiles(const NodeState& node, const std::string& directory) {
+  const std::string& project = node.spec->project.directory;
+  if (project.empty()) return;
+  for (const std::string& name : ListDirectory(node.MachinePathOf(project)).value_or(std::vector<std::string>())) {
+    (void)!symlink(Concat(project, "/", name).c_str(), Concat(directory, "/", name).c_str());
+  }
+}
+
 absl::Status CopyGivenFiles(NodeState& node, const std::string& directory) {
-  if (node.spec->first_files != nullptr) return Extract(*node.spec->first_files, directory);
   for (const std::string& path : node.spec->files) {
     const std::string copy = Concat(directory, "/", path.substr(path.rfind('/') + 1));
-    // A command runs in the user's directory, which often has the original.
-    const int error = node.spec->command.has_value() && Exists(copy) ? 0 : CopyTree(node, path, copy);
+    // The user's directory often has the original.
+    const int error = Exists(copy) ? 0 : CopyTree(node, path, copy);
     if (error == 0) continue;
     return absl::FailedPreconditionError(Concat("--files: ", FileError("copy", path, error).message(),
                                                 error == ENOSPC ? "; --max-files gives nodes more space." : "."));

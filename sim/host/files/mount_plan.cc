@@ -15,7 +15,9 @@
 
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/digest.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "sim/host/tracee/host_config.h"
 
 namespace gyre {
@@ -33,11 +35,6 @@ constexpr PrivateDirectory kPrivateDirectories[] = {
 constexpr std::string_view kRuntimeFiles = "/run";
 constexpr std::string_view kPackageFiles = "/var/lib";
 
-// Directories that belong to the system, where a program keeps nothing of its own. They stay read-only: an overlay
-// over them would hide what is mounted below.
-constexpr std::string_view kSystemDirectories[] = {"/bin", "/boot", "/dev",  "/etc", "/lib", "/lib32", "/lib64",
-                                                   "/opt", "/proc", "/sbin", "/sys", "/usr"};
-
 constexpr std::string_view kIndexes[] = {
     "/etc/ld.so.cache",                                     // libraries: ld.so(8)
     "/usr/lib/gconv/gconv-modules.cache",                   // converters between character sets: iconvconfig(8)
@@ -51,14 +48,12 @@ bool IsBelow(std::string_view path, std::string_view directory) {
   return path.size() > directory.size() && path.starts_with(directory) && path[directory.size()] == '/';
 }
 
-// An overlay would hide such a mount, and a user namespace may not make one there.
-bool HasMountBelow(const std::string& directory) {
-  std::ifstream mounts("/proc/self/mounts");
-  for (std::string line; std::getline(mounts, line);) {
-    const std::vector<std::string> fields = absl::StrSplit(line, ' ');
-    if (fields.size() > 1 && IsBelow(absl::StrReplaceAll(fields[1], {{"\\040", " "}}), directory)) return true;
+// overlayfs copies each directory on the way to a changed file, which fails for another user's directory.
+bool OwnsAllBetween(const std::string& outer, fs::path inner) {
+  for (struct stat status = {}; inner != outer; inner = inner.parent_path()) {
+    if (stat(inner.c_str(), &status) != 0 || status.st_uid != geteuid() || status.st_gid != getegid()) return false;
   }
-  return false;
+  return true;
 }
 
 class MountPlanner {
@@ -86,17 +81,34 @@ class MountPlanner {
     if (!error) ShowEntry(real.string(), is_argument);
   }
 
-  void MakeWritable(const std::string& bin) {
-    std::error_code error;
-    fs::path real = fs::canonical(bin, error);
-    if (error) return;  // the exec says what is wrong
-    std::string directory = real.parent_path().string();
-    bool system = directory == "/";
-    for (std::string_view path : kSystemDirectories) system = system || directory == path || IsBelow(directory, path);
-    for (const PrivateDirectory& own : plan_.private_directories) {
-      system = system || directory == own.path || IsBelow(directory, own.path);
+  // Makes a directory of the project writable, in an existing overlay if possible. Returns that mount, or nullptr.
+  MountThrough* CoverProject(const std::string& path, std::vector<ForeignFile> foreign_files = {}) {
+    const std::string real = RealPathOf(path);
+    MountThrough* mount = nullptr;
+    for (MountThrough& each : plan_.through) {
+      if (IsAtOrBelow(real, each.path) && (mount == nullptr || each.path > mount->path)) mount = &each;
     }
-    if (!system) plan_.through.push_back({directory, MountThrough::How::kCopyOnWrite, "", false});
+    const bool fits = mount != nullptr && mount->is_project &&
+                      (mount->path == real || (foreign_files.empty() && OwnsAllBetween(mount->path, real)));
+    if (!fits && !Cover(path, MountThrough::How::kCopyOnWrite)) return nullptr;
+    if (!fits) mount = &plan_.through.back();
+    mount->is_project = true;
+    if (!foreign_files.empty()) mount->foreign_files = std::move(foreign_files);
+    return mount;
+  }
+
+  void CoverProgram(const std::string& bin, const Project& project) {
+    const std::string directory = fs::path(RealPathOf(bin)).parent_path();
+    if (!CanBeProject(directory) || project.IsSystem(directory)) return;
+    MountThrough* const mount = CoverProject(directory);
+    if (mount != nullptr && mount->layer.empty()) mount->layer = "program";
+  }
+
+  void CoverView(const std::string& directory) {
+    MountThrough* const mount = CanBeProject(directory) ? CoverProject(directory, FindForeignFiles(directory)) : nullptr;
+    if (mount == nullptr) return;
+    mount->layer = kViewLayer;
+    plan_.view = mount->path;
   }
 
   // Shows the absolute paths in a list such as "/a:/b".
@@ -106,7 +118,7 @@ class MountPlanner {
     }
   }
 
-  // Lets a user's command change a directory of the user's, wherever it lies. False if it cannot.
+  // Lets the node change a directory of the user's, wherever it lies. False if it cannot.
   bool Cover(const std::string& path, MountThrough::How how) {
     std::error_code error;
     const std::string real = fs::canonical(path, error).string();
@@ -142,9 +154,10 @@ class MountPlanner {
 
   MountPlan Finish() {
     auto by_path = [](const MountThrough& a, const MountThrough& b) { return a.path < b.path; };
-    auto same_path = [](const MountThrough& a, const MountThrough& b) { return a.path == b.path; };
     std::sort(plan_.through.begin(), plan_.through.end(), by_path);
-    plan_.through.erase(std::unique(plan_.through.begin(), plan_.through.end(), same_path), plan_.through.end());
+    for (MountThrough& each : plan_.through) {
+      if (each.layer.empty()) each.layer = DigestOf(each.path).Hex();
+    }
     plan_.daemon_directories.clear();
     for (auto& [path, directory] : daemon_directories_) plan_.daemon_directories.push_back(std::move(directory));
     return std::move(plan_);
@@ -166,6 +179,7 @@ class MountPlanner {
 
   // An entry of a private directory; `how` is for a directory.
   void Add(const std::string& entry, const struct stat& status, MountThrough::How how) {
+    if (IsShown(entry)) return;
     MountThrough through{entry, MountThrough::How::kReadOnlyFile, "", true};
     if (S_ISDIR(status.st_mode)) through.how = how;
     if (S_ISLNK(status.st_mode)) {
@@ -215,17 +229,29 @@ std::string CopyOfIndex(std::string_view path) {
   return found == std::end(kIndexes) ? "" : absl::StrCat(kIndexCopies, "/", found - std::begin(kIndexes));
 }
 
+bool HasMountBelow(const std::string& directory) {
+  std::ifstream mounts("/proc/self/mounts");
+  for (std::string line; std::getline(mounts, line);) {
+    const std::vector<std::string> fields = absl::StrSplit(line, ' ');
+    if (fields.size() > 1 && IsBelow(absl::StrReplaceAll(fields[1], {{"\\040", " "}}), directory)) return true;
+  }
+  return false;
+}
+
+bool IsCacheVariable(std::string_view name) { return name.find("CACHE") != std::string_view::npos; }
+
 bool IsIndex(std::string_view path) { return !CopyOfIndex(path).empty(); }
 
 const MountPlan& PlanMounts(const Program& program, bool network, const std::optional<UserCommand>& command,
-                            const Relocation& relocation) {
+                            const Relocation& relocation, const ProjectView& view) {
   const auto [bin, args, env, interpreter] = relocation.ToReal(program);
   using Strings = std::vector<std::string>;
-  using Key = std::tuple<std::string, Strings, Strings, bool, std::string, Strings, uint64_t>;
+  using Key = std::tuple<std::string, Strings, Strings, bool, std::string, Strings, ProjectView, uint64_t>;
   static std::map<Key, MountPlan> plans;
   const std::string directory = command.has_value() ? relocation.ToReal(command->directory) : "";
-  const std::vector<std::string> hidden = command.value_or(UserCommand()).hidden;
-  const auto [plan, is_new] = plans.try_emplace(Key(bin, args, interpreter, network, directory, hidden, RootInode()));
+  const std::vector<std::string> hidden = command.has_value() ? command->hidden : view.hidden;
+  const auto [plan, is_new] =
+      plans.try_emplace(Key(bin, args, interpreter, network, directory, hidden, view, RootInode()));
   if (!is_new) return plan->second;
   MountPlanner planner;
   if (network) planner.ShowPath("/etc/resolv.conf", false);  // often a link into /run
@@ -240,23 +266,27 @@ const MountPlan& PlanMounts(const Program& program, bool network, const std::opt
   if (command.has_value()) {
     for (const auto& [name, value] : env) {
       planner.ShowList(value);
-      // Compilers fail without their caches: GOCACHE, XDG_CACHE_HOME, CARGO_TARGET_DIR.
-      const bool is_written = name == "HOME" || name.find("CACHE") != std::string::npos || name == "CARGO_TARGET_DIR";
+      const bool is_written = name == "HOME" || IsCacheVariable(name) || name == "CARGO_TARGET_DIR";
       if (!is_written || !value.starts_with('/') || planner.Cover(value, MountThrough::How::kCopyOnWrite)) continue;
       planner.Cover(value + "/.cache", MountThrough::How::kCopyOnWrite);
     }
     planner.Cover(JestCacheOf(directory, env, relocation.ShownUser()), MountThrough::How::kCopyOnWrite);
-    planner.Cover(directory, MountThrough::How::kCopyOnWrite);
-    for (const std::string& path : command->hidden) planner.Cover(relocation.ToReal(path), MountThrough::How::kEmpty);
-  } else {
-    planner.MakeWritable(bin);
   }
+  const Project project(relocation.ToReal(view.root));
+  if (CanBeProject(project.root())) planner.CoverProject(project.root());
+  const std::string start = relocation.ToReal(view.directory);
+  if (!start.empty()) {
+    for (const auto& [name, value] : env) planner.ShowList(value);
+    planner.CoverView(start);
+  }
+  if (command.has_value()) {
+    planner.CoverProject(directory, FindForeignFiles(directory));
+  } else if (!Project(start).Contains(RealPathOf(bin)) || !CanBeProject(start)) {
+    planner.CoverProgram(bin, project);
+  }
+  for (const std::string& path : hidden) planner.Cover(relocation.ToReal(path), MountThrough::How::kEmpty);
   planner.ShowPackages();
-  plan->second = planner.Finish();
-  for (MountThrough& each : plan->second.through) {
-    if (each.path == directory) each.foreign_files = FindForeignFiles(directory);
-  }
-  return plan->second;
+  return plan->second = planner.Finish();
 }
 
 }  // namespace gyre

@@ -3,7 +3,7 @@
 // The directories in which programs keep what changes (PrivateDirectories) are the node's own, and none of the
 // machine's files is there: a daemon finds the directory that its package has made for it, with its owner, and empty.
 // Exceptions are top-level entries that hold the program or, where that cannot be a daemon's data, a path named in its
-// arguments; and what packages keep in /var/lib. The program's own directory elsewhere is made copy-on-write. All else
+// arguments; and what packages keep in /var/lib. The project and the program's directory are copy-on-write. All else
 // is the caller's file system, read-only, and needs no mention here.
 #pragma once
 
@@ -52,9 +52,17 @@ struct MountThrough {
   std::string symlink_target;
   bool in_private_directory = false;  // its mount point has to be made
   std::vector<ForeignFile> foreign_files = {};
+  bool is_project = false;  // its files have virtual times (project_files.h)
+  std::string layer = {};   // names its directories on the volume, also after an upgrade
 };
 
+// The layer of ProjectView::directory. Its overlay is mounted on the volume, under this name, and so outlives a restart.
+inline constexpr char kViewLayer[] = "view";
+// The directory on the volume that has the node's changes.
+inline std::string UpperOf(const std::string& layer) { return layer + "-upper"; }
+
 struct MountPlan {
+  std::string view;  // the path of kViewLayer; empty: there is none, or no overlay is possible
   // Those that exist on this machine and are directories of their own.
   std::vector<PrivateDirectory> private_directories;
   std::vector<DaemonDirectory> daemon_directories;  // sorted by path
@@ -80,7 +88,13 @@ inline constexpr char kProgramLink[] = "/dev/.gyre-program";
 // A user's command also finds what its variables name, and can write to its directory and its home.
 // The plan has the real paths of moved directories.
 const MountPlan& PlanMounts(const Program& program, bool network = false,
-                            const std::optional<UserCommand>& command = {}, const Relocation& relocation = {});
+                            const std::optional<UserCommand>& command = {}, const Relocation& relocation = {},
+                            const ProjectView& project = {});
+
+// Whether the environment variable names a directory without which a compiler fails, as GOCACHE does.
+bool IsCacheVariable(std::string_view name);
+// An overlay would hide such a mount, and a user namespace may not make one there.
+bool HasMountBelow(const std::string& directory);
 
 // Exists while gyre runs in the root directory of a pack, where all files belong to the caller.
 inline constexpr char kPackMark[] = "/run/gyre-pack";

@@ -19,6 +19,7 @@
 #include "sim/host/files/files_in_use.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/project_files.h"
+#include "sim/host/files/steady_files.h"
 #include "sim/host/tracee/renumbering.h"
 
 namespace gyre {
@@ -170,7 +171,7 @@ KeptFiles KeepFileNumbers(NodeState& node) {
   kept.numbers = node.file_numbers;
   kept.files = std::move(node.files);
   kept.reserved = std::move(node.reserved);
-  absl::erase_if(kept.files, [&](const auto& entry) { return entry.first.first != node.volume_device; });
+  absl::erase_if(kept.files, [&](const auto& entry) { return !node.IsDisk(entry.first.first); });
   return kept;
 }
 
@@ -184,7 +185,8 @@ void GoOnWith(NodeState& node, KeptFiles& kept) {
 // Binds all fields for the reason given in snapshot/rebind.cc, which also rebinds `disk`.
 void RebindFiles(NodeFiles& part, const Renumbering& numbers) {
   [[maybe_unused]] auto& [private_files, has_index_copies, private_devices, kernel_devices, proc_device,
-                          namespace_device, unnamed_devices, volume_device, volume_blocks, reserved, file_clock,
+                          namespace_device, unnamed_devices, volume_device, view_device, owns_system_path,
+                          sees_removed_file, volume_blocks, reserved, file_clock,
                           project_devices, shared_mounts, awaits_lock, listings, next_listing, files, plain_code,
                           file_numbers, most_files, devices, directory, stand_in, root, has_inotify, watched_paths,
                           cookies, disk] = part;
@@ -194,6 +196,7 @@ void RebindFiles(NodeFiles& part, const Renumbering& numbers) {
   }
   proc_device = device(proc_device);
   volume_device = device(volume_device);
+  view_device = device(view_device);
   for (SharedMount& mount : shared_mounts) mount.device = device(mount.device);
   RenumberKeys(numbers.devices, &project_devices);
   for (const auto& [old, shown] : std::exchange(devices, {})) devices[device(old)] = shown;
@@ -267,10 +270,11 @@ int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_
 bool StampTimes(NodeState& node, int file, const struct stat& status) {
   if (node.private_devices.count(status.st_dev) == 0) return false;
   FindRole(node, file, status);
+  FindLayer(node, file, status);
   FileTimes& known = TimesOfFile(node, status);
   // Stamping copies a file up, which a read by anyone on the machine must not cause.
   const bool read = !IsLayered(node, status.st_dev) && IsReal(node, FromTimespec(status.st_atim));
-  const bool changed = IsReal(node, FromTimespec(status.st_mtim));
+  const bool changed = IsReal(node, FromTimespec(status.st_mtim)) && !FileOf(node, status).is_machines;
   const bool was_noted = known.written != kNever;
   const int64_t when = was_noted ? known.written : node.clock.FileTime();
   known.written = kNever;

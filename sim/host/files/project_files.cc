@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
 
@@ -23,10 +24,8 @@ constexpr int64_t kFutureCompression = int64_t{1} << 23;
 constexpr std::string_view kBuildTools[] = {"bmake\n", "cargo\n", "cmake\n", "gmake\n", "make\n", "ninja\n", "samu\n"};
 constexpr std::string_view kOutputSuffixes[] = {".a", ".beam", ".class", ".dll", ".jar", ".o", ".so", ".tsbuildinfo"};
 
-FileRole RoleOf(const std::string& path) {
-  const bool is_installed =
-      path.find("/site-packages/") != std::string::npos || path.find("/lib/python3.") != std::string::npos;
-  if (is_installed && path.ends_with(".py")) return FileRole::kInstalledModule;
+FileRole RoleOf(const Project& project, const std::string& path) {
+  if (project.IsInstalledModule(path)) return FileRole::kInstalledModule;
   const bool is_output =
       std::ranges::any_of(kOutputSuffixes, [&](std::string_view end) { return path.ends_with(end); });
   return is_output ? FileRole::kBuildOutput : FileRole::kSource;
@@ -44,7 +43,8 @@ bool IsBuildTool(const Process& process) {
 void FindRole(NodeState& node, int file, const struct stat& status) {
   if (!node.project_devices.contains(status.st_dev)) return;
   FileRole& role = FileOf(node, status).role;
-  if (role == FileRole::kUnknown) role = S_ISREG(status.st_mode) ? RoleOf(PathOfDescriptor(file)) : FileRole::kSource;
+  if (role != FileRole::kUnknown) return;
+  role = S_ISREG(status.st_mode) ? RoleOf(Project(ProjectOf(*node.spec)), PathOfDescriptor(file)) : FileRole::kSource;
 }
 
 int64_t TimeFromBefore(NodeState& node, const Process& process, const struct stat& status) {

@@ -1,4 +1,4 @@
-// The files of the user's project: the bind mounts of a container, and the working directory of a user's command.
+// The files of the user's project: the checkout, the program's directory, and the bind mounts of a container.
 //
 // Their timestamps and owners differ between two checkouts, so a node sees none of them. All files have one
 // modification time, shortly before the run's date, and so look newer than everything in an image or a cache. A cache

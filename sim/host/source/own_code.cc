@@ -6,13 +6,6 @@
 namespace gyre {
 namespace {
 
-// Sequences of whole path components. A "*" at the end matches an optional version suffix.
-constexpr std::string_view kLibraryPaths[] = {
-    ".cargo",       ".rustup",     "dist-packages", "include/c++", "lib/gcc",       "lib/python3*",
-    "node_modules", "pkg/mod",     "pkg/tool",      "rust/deps",   "site-packages", "sysdeps",
-    "usr/bin",      "usr/include", "usr/lib",       "usr/lib64",   "usr/libexec",   "usr/sbin",
-    "usr/share",    "vendor",      "bin/pytest*",   "src/rustc*",
-};
 // File names without their versions and endings.
 constexpr std::string_view kRuntimeNames[] = {"beam",      "docker",  "go",        "java",   "ld",      "libc",
                                               "libgcc_s",  "libjli",  "libjvm",    "libm",   "libnode", "libpthread",
@@ -24,36 +17,10 @@ bool HasAnyPart(std::string_view path, const Parts& parts) {
                      [&](std::string_view part) { return path.find(part) != std::string_view::npos; });
 }
 
-bool HasComponents(std::string_view path, std::string_view pattern) {
-  const bool takes_version = pattern.ends_with('*');
-  if (takes_version) pattern.remove_suffix(1);
-  for (size_t at = path.find(pattern); at != std::string_view::npos; at = path.find(pattern, at + 1)) {
-    const std::string_view rest = path.substr(at + pattern.size());
-    const bool has_version =
-        takes_version && rest.size() > 1 && (rest[0] == '.' || rest[0] == '-') && rest[1] >= '0' && rest[1] <= '9';
-    if (at > 0 && path[at - 1] == '/' && (rest.empty() || rest[0] == '/' || has_version)) return true;
-  }
-  return false;
-}
-
-// Rust's standard library is built in /rustc/HASH, and Debian's in /build/rustc-ID/rustc-VERSION.
-bool IsOfRustc(std::string_view path) {
-  return path.starts_with("/rustc/") || path.starts_with("/build/rustc-") ||
-         path.starts_with("/build/reproducible-path/rustc-");
-}
-
-// With -trimpath, Go names a dependency "example.com/kv@v1.2.0/kv.go".
-bool IsLibraryPath(std::string_view path) {
-  if (path.starts_with("/lib/") || path.starts_with("/bin/") || path.starts_with("node:") || IsOfRustc(path))
-    return true;
-  if (!path.starts_with('/') && path.find("@v") != std::string_view::npos) return true;
-  return std::ranges::any_of(kLibraryPaths, [&](std::string_view pattern) { return HasComponents(path, pattern); });
-}
-
 }  // namespace
 
 bool IsRuntimeBinary(std::string_view path) {
-  if (HasComponents(path, "lib-dynload")) return true;  // CPython's own modules
+  if (path.find("/lib-dynload/") != std::string_view::npos) return true;  // CPython's own modules
   const std::string_view file = path.substr(path.rfind('/') + 1);
   const bool is_installed = path.substr(0, path.size() - file.size()).ends_with("/bin/");
   if (!is_installed && file.find(".so") == std::string_view::npos) return false;
@@ -61,8 +28,7 @@ bool IsRuntimeBinary(std::string_view path) {
   return std::find(std::begin(kRuntimeNames), std::end(kRuntimeNames), name) != std::end(kRuntimeNames);
 }
 
-OwnCode::OwnCode(const std::vector<std::string>& patterns, const std::string& project) {
-  if (IsLibraryPath(project)) project_ = project + "/";
+OwnCode::OwnCode(const std::vector<std::string>& patterns, const std::string& project) : project_(project) {
   for (const std::string& pattern : patterns) {
     if (pattern.starts_with('-') || pattern.starts_with('+')) {
       (pattern[0] == '-' ? excluded_ : included_).push_back(pattern.substr(1));
@@ -71,11 +37,6 @@ OwnCode::OwnCode(const std::vector<std::string>& patterns, const std::string& pr
     has_default_ = false;
     if (pattern != "none") included_.push_back(pattern);
   }
-}
-
-bool OwnCode::IsLibrary(std::string_view path) const {
-  if (project_.empty() || !path.starts_with(project_)) return IsLibraryPath(path);
-  return IsLibraryPath(std::string("/project/").append(path.substr(project_.size())));
 }
 
 bool OwnCode::IsExcluded(std::string_view path) const { return HasAnyPart(path, excluded_); }

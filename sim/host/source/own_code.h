@@ -5,6 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/base/project.h"
+
 namespace gyre {
 
 // Whether the binary is an interpreter, a virtual machine, or a library that every program loads.
@@ -14,11 +16,11 @@ class OwnCode {
  public:
   // Each pattern is a part of a path, as in --sources: "A" replaces the default, "+B" adds to it, and "-C" excludes.
   // "none" selects nothing.
-  // `project` is the directory of a user's command, or empty. Its own name never makes its files those of a library.
+  // `project` is the root of the project, or empty.
   OwnCode(const std::vector<std::string>& patterns, const std::string& project);
 
   // Whether the source file or binary is in a directory of installed packages.
-  bool IsLibrary(std::string_view path) const;
+  bool IsLibrary(std::string_view path) const { return project_.IsDependency(path); }
   bool Has(std::string_view path, bool by_default) const;
   bool Has(std::string_view path) const { return Has(path, !IsLibrary(path)); }
   bool IsExcluded(std::string_view path) const;
@@ -27,7 +29,7 @@ class OwnCode {
   bool is_empty() const { return !has_default_ && !may_add(); }
 
  private:
-  std::string project_;  // with a final slash; empty unless its path looks like a library's
+  Project project_;
   std::vector<std::string> included_;
   std::vector<std::string> excluded_;
   bool has_default_ = true;

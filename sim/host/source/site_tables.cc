@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/host/files/steady_files.h"
 #include "sim/host/source/line_report.h"
 #include "sim/host/source/sampled_sites.h"
 #include "sim/host/tracee/file_identity.h"
@@ -50,7 +51,7 @@ const LineTable* SiteTables::LinesOf(const Process& process, const Mapping& mapp
   struct stat status{};
   if (fstat(file.get(), &status) != 0) return nullptr;
   const std::string project = ProjectOf(*node_.spec);
-  const bool is_outside = project.empty() || !path.starts_with(project + "/");
+  const bool is_outside = !Project(project).Contains(path);
   const bool is_installed = is_own && is_outside && !is_server && (is_shared_library || IsTool(*node_.spec, path));
   using TableKey = std::tuple<std::string, FileIdentity, bool, bool, std::vector<std::string>, std::string>;
   static auto& tables = *new std::map<TableKey, LineTable>;
@@ -60,11 +61,11 @@ const LineTable* SiteTables::LinesOf(const Process& process, const Mapping& mapp
   if (is_new) table = ReadLineTable({file.get(), path, is_own, is_installed, RootPrefixOf(process)}, own_);
   if (LineReport* report = node_.config->line_report) {
     // The user does not compile the tools that a command runs, such as cargo.
-    const bool is_tool = !project.empty() && !table.other_code.is_own;
+    const bool is_tool = node_.spec->command.has_value() && !table.other_code.is_own;
     if (table.lacks_lines && !own_.IsLibrary(path) && !is_tool) report->without_lines.insert(path);
     if (table.is_misplaced) report->misplaced.insert(path);
   }
-  if (!table.debug_file.empty() && !table.sites.empty()) node_.NoteOpened(table.debug_file);
+  if (!table.debug_file.empty() && !table.sites.empty()) NoteOpened(node_, table.debug_file);
   return &table;
 }
 

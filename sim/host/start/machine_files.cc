@@ -20,6 +20,25 @@ bool MakeDirectory(const StubPlan& plan, const char* path, mode_t mode) {
   return mkdir(path, mode) == 0 || (errno == EEXIST && plan.has_volume);
 }
 
+bool MountOverlay(const StubPlan& plan, size_t entry, int original, const char* path) {
+  const char* const upper = plan.upper_directories[entry].c_str();
+  if (mkdir(upper, 0755) == 0) {
+    CopyForeignFiles(plan.mounts.through[entry].foreign_files, original, upper);
+    CopyAttributes(original, upper);
+  }
+  return MakeDirectory(plan, plan.work_directories[entry].c_str(), 0755) && fchdir(original) == 0 &&
+         mount("overlay", path, "overlay", MS_NOATIME, plan.overlay_options[entry].c_str()) == 0;
+}
+
+// The log of unsynced changes holds open files of this overlay, so a restart must not mount a second one.
+void MountView(const StubPlan& plan) {
+  const char* const path = plan.view_directory.c_str();
+  for (size_t i = 0; i < plan.mounts.through.size(); ++i) {
+    if (plan.mounts.through[i].layer != kViewLayer || mkdir(path, 0755) != 0) continue;
+    if (!MountOverlay(plan, i, kFirstFree + static_cast<int>(i), path)) rmdir(path);
+  }
+}
+
 // Mounts one entry of the plan; `original` is where its path led before the private directories covered it.
 void ShowEntry(const StubPlan& plan, size_t entry, int original) {
   const MountThrough& through = plan.mounts.through[entry];
@@ -47,12 +66,10 @@ void ShowEntry(const StubPlan& plan, size_t entry, int original) {
     if (!is_covered) Lose(SetupStep::kMountThrough, entry);
     return;
   }
-  const char* options = plan.overlay_options[entry].c_str();
-  if (MakeDirectory(plan, upper, 0755) && MakeDirectory(plan, plan.work_directories[entry].c_str(), 0755)) {
-    if (!plan.has_volume) CopyForeignFiles(through.foreign_files, original, upper);
-    if (!plan.has_volume) CopyAttributes(original, upper);
-    if (fchdir(original) == 0 && mount("overlay", path, "overlay", MS_NOATIME, options) == 0) return;
-  }
+  const bool is_mounted = through.layer == kViewLayer
+                              ? mount(plan.view_directory.c_str(), path, nullptr, MS_BIND, nullptr) == 0
+                              : MountOverlay(plan, entry, original, path);
+  if (is_mounted) return;
   Lose(SetupStep::kCopyOnWrite, entry);
   if (through.in_private_directory && !BindReadOnly(original, path)) Lose(SetupStep::kMountThrough, entry);
 }
@@ -69,8 +86,9 @@ void MountPrivateFiles(const StubPlan& plan) {
     kept = false;
   }
   if (!kept) MountHidden(plan);
-  SendVolume(kHiddenDirectory);
   if (plan.shifted && !kept) ShiftInodes();
+  if (!kept) MountView(plan);
+  SendVolume(kHiddenDirectory);
   for (size_t i = 0; i < plan.mounts.private_directories.size(); ++i) {
     const char* hidden = plan.hidden_directories[i].c_str();
     const PrivateDirectory& shown = plan.mounts.private_directories[i];

@@ -391,7 +391,7 @@ StubPlan PlanStub(const SandboxConfig& config) {
   StubPlan plan;
   const Relocation& relocation = config.relocation;
   if (!config.container.has_value()) {
-    plan.mounts = PlanMounts(config.program, config.network, config.command, relocation);
+    plan.mounts = PlanMounts(config.program, config.network, config.command, relocation, config.project);
     plan.moved = relocation.directories;
   }
   if (config.command.has_value()) plan.first_open_port = "1024";  // as on Linux by default
@@ -416,10 +416,11 @@ StubPlan PlanStub(const SandboxConfig& config) {
     plan.hidden_directories.push_back(absl::StrCat(kHiddenDirectory, "/", PlaceOnVolume(directory)));
   }
   for (const std::string& index : plan.mounts.indexes) plan.index_copies.push_back(CopyOfIndex(index));
-  for (size_t i = 0; i < plan.mounts.through.size(); ++i) {
-    plan.upper_directories.push_back(absl::StrCat(kHiddenDirectory, "/upper", i));
-    plan.work_directories.push_back(absl::StrCat(kHiddenDirectory, "/work", i));
+  for (const MountThrough& each : plan.mounts.through) {
+    plan.upper_directories.push_back(absl::StrCat(kHiddenDirectory, "/", UpperOf(each.layer)));
+    plan.work_directories.push_back(absl::StrCat(kHiddenDirectory, "/", each.layer, "-work"));
   }
+  plan.view_directory = absl::StrCat(kHiddenDirectory, "/", kViewLayer);
   plan.has_fault_command = config.has_fault_command;
   return plan;
 }
@@ -519,6 +520,7 @@ absl::StatusOr<SpawnedNode> Spawn(const SandboxConfig& config) {
       plan.node_directory = *std::move(real);
     }
     plan.working_directory = config.command.has_value() ? config.command->directory : plan.node_directory;
+    if (plan.mount_namespace && !plan.mounts.view.empty()) plan.working_directory = config.project.directory;
     if (config.container.has_value()) plan.working_directory = "/";
     const Relocation none;
     const Relocation& unseen = plan.mount_namespace ? none : config.relocation;  // these paths cannot be shown

@@ -33,6 +33,7 @@ struct SandboxConfig {
   NodeLimits limits;
   std::optional<Container> container;  // the program then is ContainerInit
   std::optional<UserCommand> command;
+  ProjectView project;
   Relocation relocation;
   std::vector<MountSource> mount_sources;  // by mount of the container
   int64_t project_time = 0;                // FileClock::project_time

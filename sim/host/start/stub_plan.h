@@ -102,6 +102,7 @@ struct StubPlan {
   std::vector<std::string> upper_directories;   // by entry of mounts.through
   std::vector<std::string> work_directories;
   std::vector<std::string> overlay_options;
+  std::string view_directory;      // where kViewLayer is mounted in the hidden file system
   std::optional<ImagePlan> image;  // instead of this machine's files
   const char* bin = nullptr;
   std::vector<char*> argv;  // ends in nullptr, as envp

@@ -31,6 +31,8 @@ struct PrivateFile {
   uint64_t number = 0;
   FileTimes times;
   FileRole role = FileRole::kUnknown;
+  bool is_machines = false;                                   // at the last look, no node had changed the file
+  std::optional<int64_t> first_size;                          // that stat reports while `is_machines` holds
   std::optional<int64_t> listing_salt;                        // of the hash that orders a directory; 0: the plain order
   std::map<std::pair<int, int>, std::string> socket_options;  // that the kernel has not been given; by level and name
 };

@@ -49,14 +49,6 @@ std::string NodeState::MachinePathOf(const std::string& path) const {
   return spec->container.has_value() ? MountedFileAt(*spec->container, path) : config->relocation.ToReal(path);
 }
 
-void NodeState::NoteOpened(const std::string& path) {
-  // The digest of a container's image covers all files but the mounted ones.
-  const std::string file = MachinePathOf(path);
-  struct stat status;
-  if (file.empty() || opened.contains(file)) return;
-  if (stat(file.c_str(), &status) == 0 && S_ISREG(status.st_mode)) opened.insert(file);
-}
-
 ReportedFindings::Answer ReportedFindings::Add(const NodeFinding& finding) {
   constexpr size_t kMostOfKind = 100;
   std::set<std::string>& known = facts_[{finding.kind, finding.invalidates}];

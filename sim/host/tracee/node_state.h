@@ -321,6 +321,9 @@ struct NodeFiles {
   uint64_t namespace_device = 0;                        // of what the links in /proc/ID/ns lead to,
   std::set<uint64_t> unnamed_devices;                   // and of files without a path: these, memfds, pidfds, ...
   uint64_t volume_device = 0;    // the one that holds all it writes
+  uint64_t view_device = 0;      // of the project, if that is a part of its disk (ProjectView::directory)
+  bool owns_system_path = false;  // a private mount is in a directory such as /usr
+  bool sees_removed_file = false;  // files/steady_files.h
   uint64_t volume_blocks = 0;
   std::vector<ReservedRange> reserved;  // on the volume, and not yet allocated
   std::shared_ptr<FileClock> file_clock = std::make_shared<FileClock>();
@@ -449,8 +452,8 @@ struct NodeState : NodeParts {
   void SetClockRate();
   // This machine's path of a file that the node has at `path`. Empty for a file of a container's image.
   std::string MachinePathOf(const std::string& path) const;
-  // Notes a file that the node opened read-only or mapped, unless only the node has it.
-  void NoteOpened(const std::string& path);
+  // Whether disk faults affect the files of that device.
+  bool IsDisk(uint64_t device) const { return device != 0 && (device == volume_device || device == view_device); }
   // A finding is reported once. `what` and `about` are its facts (sim/nodes/node.h).
   void Find(const char* kind, const char* what, Json::Object about = {}, bool invalidates = false);
   // The same of one that lowers the grade. The first leak's place is reported, if it is one of `thread`.

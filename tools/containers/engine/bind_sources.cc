@@ -107,6 +107,7 @@ absl::StatusOr<std::string> BindSources::Copy(const std::string& source, const T
     std::string name = fs::canonical(fs::temp_directory_path(error), error) / "gyre-mounts-XXXXXX";
     if (mkdtemp(name.data()) == nullptr) return FileError("create", name, errno);
     directory_ = name;
+    unwatched_.emplace(name);
   }
   const std::string copy = Concat(directory_, "/", copies_.size());
   uint64_t bytes = 0;

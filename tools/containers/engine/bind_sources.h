@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "sim/base/input_watch.h"
 #include "sim/host/host.h"
 
 namespace gyre::docker {
@@ -41,6 +42,7 @@ class BindSources {
   std::string directory_;  // of the copies; empty until the first one
   std::map<std::pair<std::string, TreeListing>, std::string> copies_;
   std::set<std::string> copied_files_;
+  std::optional<UnwatchedDirectory> unwatched_;
 };
 
 }  // namespace gyre::docker

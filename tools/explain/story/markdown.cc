@@ -223,9 +223,12 @@ std::string EndOfLongReport(const Story& story, const Evidence& evidence, const 
                    ShellWord(story.cause->passing_run), "\n\n");
   }
   text += "## Reproduce this run\n\n";
-  if (HasShellCommand(evidence.config())) text += Concat("    ", ShellCommand(evidence.config()), "\n");
+  const bool is_pack = !evidence.config().pack.empty();
+  if (HasShellCommand(evidence.config()) && !is_pack) text += Concat("    ", ShellCommand(evidence.config()), "\n");
   text += Concat("    ", ProgramName(), " replay ", RunWord(request.directory), "\n");
-  text += "\nTo try a fix, rebuild the program or its image, and replay. A pass exits with 0.\n";
+  text += is_pack ? "\nThis replay runs the files of a pack. To try a fix, add `--project .` in your checkout."
+                  : "\nTo try a fix, rebuild the program or its image, and replay.";
+  text += " A pass exits with 0.\n";
   if (!RepeatsStory(story, evidence)) text += Concat("\n## What the checker says\n\n", Indented(story.reason));
   if (request.suggests_bisect) {
     text += Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", RunWord(request.directory), "\n");
@@ -237,7 +240,7 @@ std::string ShortReport(const Story& story, const Evidence& evidence, const Repo
                         const std::vector<ReportEvent>& events, std::string_view value) {
   const std::string end = Concat("For more, use `explain --full`", request.suggests_bisect ? " or `bisect`" : "",
                                  ". To try a fix, rebuild and run:\n\n    ", ProgramName(), " replay ",
-                                 RunWord(request.directory), "\n");
+                                 RunWord(request.directory), evidence.config().pack.empty() ? "\n" : " --project .\n");
   const std::string all = ShortTimelineRows(events, story.experiments.missing, value, kScreenLines);
   const size_t frame = PrintedLinesOf(TimelineSection(all, events, story) + end) - PrintedLinesOf(all);
   std::string head;

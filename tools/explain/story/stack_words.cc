@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
+#include "sim/base/project.h"
 #include "tools/base/console.h"
 #include "tools/run/crash.h"
 
@@ -32,14 +33,7 @@ bool IsNamedFrame(const CodeFrame& frame) {
 }
 
 // The directory of an installed package. Empty for other code, such as a standard library.
-std::string PackageOf(const CodeFrame& frame) {
-  const std::string& file = frame.line.file;
-  for (const std::string_view parent : {"-packages/", "node_modules/"}) {
-    const size_t at = file.rfind(parent);
-    if (at != std::string::npos) return file.substr(0, file.find('/', at + parent.size()));
-  }
-  return "";
-}
+std::string PackageOf(const CodeFrame& frame) { return PackageDirectoryOf(frame.line.file); }
 
 }  // namespace
 

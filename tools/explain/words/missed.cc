@@ -61,7 +61,8 @@ std::string MissedFile(const NodeSpec& node, std::string_view error) {
       if (directory.filename() == "bin" || !Exists(directory / path) || directory / path == node.program.bin) continue;
       return Concat(ShellWord(path.string()), directory == beside ? " is next to the program" : " exists here",
                     ", but each node starts in its own directory. Use --files ",
-                    ShellWord((directory / *path.begin()).lexically_proximate(here).string()), " to copy it there.");
+                    ShellWord((directory / *path.begin()).lexically_proximate(here).string()),
+                    " to copy it there, or `--files .` for all files.");
     }
   }
   return "";
@@ -117,7 +118,7 @@ std::string WhatIsMissed(const NodeSpec& node, std::string_view log) {
     if (LastLineOf(log).starts_with("Waiting for ")) log = log.substr(0, log.rfind("Waiting for "));
   }
   const std::string_view error = ErrorLineOf(log);
-  std::string missed = MissedFile(node, error);
+  std::string missed = node.project.directory.empty() ? MissedFile(node, error) : "";
   if (missed.empty()) missed = MissedProgram(node.program, error);
   if (missed.empty()) missed = MissedServer(error);
   if (missed.empty()) missed = MissedVariable(node.program, log, error);

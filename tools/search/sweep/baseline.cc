@@ -67,6 +67,11 @@ std::string ChangedSeeds::Summary() const {
     }
     text += "\n";
   }
+  if (MayHideRegression()) {
+    return Concat(text, "Both versions ran the new ", absl::StrJoin(uncompared_, ", "),
+                  ", so it is unknown whether the common failures are old. To compare all services, give --against "
+                  "the directory of the old checkout.\n");
+  }
   if (SayNothing()) return text + "No seed is valid with either program, so it is unknown whether anything broke.\n";
   if (!rows_.contains(SeedChange::kBroke) && !rows_.contains(SeedChange::kStaysValid)) {
     text += Concat("The old program is not valid for any seed: ", EscapeForTerminal(*old_groups_.begin()),

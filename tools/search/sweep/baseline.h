@@ -35,6 +35,9 @@ class ChangedSeeds {
   void Add(Seed seed, const SeedEnd& old_end, const SeedEnd& new_end);
   // Whether there are seeds, and each fails the same way with both programs, as when neither program can start.
   bool SayNothing() const { return rows_.size() == 1 && rows_.contains(SeedChange::kFailsAlike); }
+  // The services that run the same code in both versions. One of them may cause a failure that both versions have.
+  void SetUncompared(std::vector<std::string> services) { uncompared_ = std::move(services); }
+  bool MayHideRegression() const { return !uncompared_.empty() && rows_.contains(SeedChange::kFailsAlike); }
   // One line per kind of change. Empty if there are no seeds.
   std::string Summary() const;
 
@@ -44,6 +47,7 @@ class ChangedSeeds {
     std::set<uint64_t> first_seeds;
   };
   bool is_varied_ = false;
+  std::vector<std::string> uncompared_;
   std::map<SeedChange, Row> rows_;
   std::set<std::string> old_groups_;  // of the old program's failures
 };

@@ -26,12 +26,9 @@ class ProgramFiles {
   // Whether `path`, which may be relative, is one of them.
   bool Has(const std::string& path) const;
 
-  // An error when one of them is another file than it was, or was written to. One that is gone is none: the next run
-  // says so.
-  absl::Status Unchanged() const;
 
  private:
-  std::vector<std::pair<std::string, std::string>> files_;  // path, and what a write changes
+  std::vector<std::string> files_;  // without symbolic links
   std::string digest_;
   std::string name_;
 };

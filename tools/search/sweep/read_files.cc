@@ -5,18 +5,18 @@
 #include <system_error>
 
 #include "sim/base/concat.h"
+#include "sim/base/project.h"
 #include "sim/host/manifest.h"
 #include "tools/base/console.h"
-#include "tools/run/project.h"
 
 namespace gyre {
 
-Json UsersFilesOf(const std::vector<std::pair<std::string, std::string>>& manifest) {
+Json UsersFilesOf(const std::vector<std::pair<std::string, std::string>>& manifest, const Project& project) {
   std::error_code ignored;
   const std::string here = Concat(std::filesystem::current_path(ignored).string(), "/");
   Json::Object files;
   for (const auto& [path, hash] : manifest) {
-    if (!IsSystem(path)) files.emplace_back(path.starts_with(here) ? path.substr(here.size()) : path, hash);
+    if (!project.IsSystem(path)) files.emplace_back(path.starts_with(here) ? path.substr(here.size()) : path, hash);
   }
   return files;
 }

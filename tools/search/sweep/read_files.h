@@ -10,11 +10,12 @@
 
 #include "absl/status/status.h"
 #include "sim/base/json.h"
+#include "sim/base/project.h"
 
 namespace gyre {
 
 // The entries of a run's manifest that are the user's, as an object. Paths below the current directory are relative.
-Json UsersFilesOf(const std::vector<std::pair<std::string, std::string>>& manifest);
+Json UsersFilesOf(const std::vector<std::pair<std::string, std::string>>& manifest, const Project& project);
 
 class ReadFiles {
  public:

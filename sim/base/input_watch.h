@@ -1,0 +1,56 @@
+// The machine's files as the runs of one gyre command first saw them (docs/internals/disk-and-files.md). All forks of
+// the command share this state. Paths are absolute. Before WatchInputs, nothing is recorded. One thread in each
+// process.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace gyre {
+
+// Starts the watch, or restarts it after a build. REQUIRES: no fork of this process runs.
+void WatchInputs();
+// Lets later runs see a directory that gyre has created, as a replay will.
+void RefreshListings();
+
+// While it lives, this process does not watch the files below the directory. An empty path stands for all files.
+class UnwatchedDirectory {
+ public:
+  explicit UnwatchedDirectory(std::string path);
+  ~UnwatchedDirectory();
+  UnwatchedDirectory(const UnwatchedDirectory&) = delete;
+  UnwatchedDirectory& operator=(const UnwatchedDirectory&) = delete;
+
+ private:
+  const std::string path_;
+};
+
+// A run has read the file, so any change since the start of the watch ends the command.
+void NoteInput(const std::string& path, const struct stat& status);
+// Compares all those files with their first state.
+void CheckInputs();
+// A run has used a file whose change affects only the timing of a program, such as a cache.
+void NoteMinorInput(const std::string& path);
+// Call this if two runs of a seed differ. `since` is the real time at which the first run began.
+void CheckMinorInputs(const timespec& since);
+void ReportChangedInput(const std::string& path);
+// The first file that any fork has reported; empty if there is none.
+std::string ChangedInput();
+
+// The names and types (DT_REG, ...) that the directory had at the first call. Returns nullopt if it is unchanged.
+std::optional<std::map<std::string, uint8_t>> FirstListingOf(const std::string& directory);
+
+struct FileOutline {
+  int64_t mode = 0;
+  int64_t size = 0;
+};
+// Returns the `current` of the first call.
+FileOutline FirstOutlineOf(const std::string& path, FileOutline current);
+// The first outline of a file that no longer exists.
+std::optional<FileOutline> OutlineOfRemoved(const std::string& path);
+
+}  // namespace gyre

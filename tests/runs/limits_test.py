@@ -108,14 +108,14 @@ class Limits(runs.RunsTestCase):
 
     def test_doublecheck_names_the_first_call_that_differs(self):
         path = self.changing_file()
-        done = self.told(f"for _ in range(int(open({path!r}).read())): os.stat('/')", "--doublecheck", status=3)
+        done = self.told(f"for _ in range(int(open({path!r}).read())): os.stat('/')", "--doublecheck", "--", path, status=3)
         Message("first-node-whose-system").assert_in(done.out)
 
     def test_replay_names_the_first_call_that_differs(self):
         # The time of a file that was not opened is in no manifest.
-        path = self.write("touched", "")
+        path = self.changing_file()
         os.utime(path, (3, 3))
-        self.told(f"[os.stat('/') for _ in range(int(os.stat({path!r}).st_mtime))]; os.getrandom(4)", "--json")
+        self.told(f"[os.stat('/') for _ in range(int(os.stat({path!r}).st_mtime))]; os.getrandom(4)", "--json", "--", path)
         Message("reproduced-digest-4").assert_in(self.gyre("replay", "store/latest", "--strict", status=0).out)
         os.utime(path, (2, 2))
         for option, status in ((), 0), (("--strict",), 3):

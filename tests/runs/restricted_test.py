@@ -103,7 +103,7 @@ class Restricted(runs.RunsTestCase):
     @unittest.skipUnless(os.geteuid() == 0, "needs a file of another user")
     def test_outside_change_next_to_another_users_program_is_no_leak(self):
         os.chmod(self.scratch, 0o777)
-        changing = self.changing_file()
+        changing = self.edited_file()
         program = self.write("node", f'#!/bin/sh\nfor i in $(seq 20); do stat {changing} >&2; done\nexec {runs.built("cpp-echo")}\n', 0o755)
         self.assertIn("\n  determinism exact, digest ", self.without((), 0, [program], 65534).out)
 

@@ -5,6 +5,7 @@ GYRE is the program under test, GYRE_BUILD the build directory; meson sets both.
 
 import fcntl
 import json
+import mmap
 import os
 import pty
 import re
@@ -133,21 +134,31 @@ class RunsTestCase(tiers.TimedCase):
             return file.read()
 
     def changing_file(self):
-        """A file that says something else all the time: what gyre cannot seal."""
-        path = self.write("changing", "0")
+        """A file that says something else all the time: what gyre cannot seal.
+
+        Writes through a mapping in /dev/shm leave its timestamps alone, so gyre cannot detect them.
+        """
+        file = self.enterContext(tempfile.NamedTemporaryFile(dir="/dev/shm"))
+        os.write(file.fileno(), b"000000")
+        path, content = file.name, mmap.mmap(file.fileno(), 0)
+        content[:] = b"000001"
         ended = threading.Event()
 
         def change():
-            count = 0
             while not ended.wait(0.001):
-                count += 1
-                with open(path, "r+", encoding="utf-8") as file:
-                    file.write(str(count))
+                content[:] = b"%06d" % (int(content[:]) + 1)
 
         thread = threading.Thread(target=change)
         thread.start()
         self.addCleanup(thread.join)
         self.addCleanup(ended.set)
+        return path
+
+    def edited_file(self):
+        """A file that an editor saves all the time."""
+        path = self.write("changing", "0")
+        editor = self.enterContext(subprocess.Popen(["sh", "-c", 'while sleep 0.002; do echo 0 >>"$0"; done', path]))
+        self.addCleanup(editor.kill)
         return path
 
     def convict(self, workload, program, bug, options):

@@ -91,7 +91,7 @@ class Services(runs.RunsTestCase):
 
     def test_mistakes(self):
         for options, text in ((["--setup", "db=sh -c 'echo no disk; exit 3'"], r"--setup db: the command exited with status 3:\s+no disk"),
-                              (["--setup", "db=sleep 1000"], "did not exit"), (["--setup", "db=true && true"], "no shell"),
+                              (["--setup", "db=sleep 1000"], "did not exit"), (["--setup", "db=true && ./db.py"], "--files [.]"),
                               (["--setup", "dv=true"], "no node 'dv'"), (["--supervise", "dv"], "no node 'dv'"),
                               (["--service", "db=true"], "Two nodes"), (["--node-count", 2], "remove --node-count")):
             with self.subTest(options):

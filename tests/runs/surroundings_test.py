@@ -173,8 +173,8 @@ class Store(WithNode):
         Message("ended-exit-3").assert_in(self.shell(re.search(r": (gyre .*; gyre explain)\n", out).group(1)))
 
     def test_doublecheck_names_the_file_that_changed(self) -> None:
-        self.node(echo=f"body['more'] = open({self.changing_file()!r}).read()")
-        self.assertEqual(re.findall(r": (SCRATCH/.*)", self.gyre(*TEST, "--doublecheck", status=3).out),
+        self.node(echo=f"body['more'] = open({self.edited_file()!r}).read()")
+        self.assertEqual(re.findall(r": (SCRATCH/\S*)", self.gyre(*TEST, "--doublecheck", status=254).err),
                          ["SCRATCH/changing"])
 
 

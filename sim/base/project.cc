@@ -150,7 +150,9 @@ std::string Project::WithRealPaths(std::string text) const {
       if ((real.empty() && text[end] == '/') || real == "/proc") break;
       if (!Contains(real) || !IsDirectory(real) || text.compare(end, 3, "/..") == 0) continue;
       // In a longer text, a new space could split a word.
-      if (start == 0 || real.find(' ') == std::string::npos) text.replace(start, end - start, real);
+      const bool is_quoted =
+          start == 0 || text[start - 1] == '\'' || text[start - 1] == '"' || text.find(' ', start) < end;
+      if (is_quoted || real.find(' ') == std::string::npos) text.replace(start, end - start, real);
       break;
     }
   }

@@ -312,7 +312,7 @@ class BadInput(CommandTestCase):
     def test_a_command_that_always_fails_may_differ_from_linux(self):
         command = ("sh", "-c", "ipcmk -Q")
         lines = ("difference between gyre and Linux.", "gyre does not support: msgget.",
-                 "Run it without gyre: cd SCRATCH && env A=_1 sh -c 'ipcmk -Q'")
+                 "Run it without gyre: env A=_1 sh -c 'ipcmk -Q'")
         for printed in (self.search(*command, options=("--env", "A=_1", "--keep-going", "--seeds", "1-2")).out,
                         self.search(*command, options=("--env", "A=_1")).out, self.gyre("explain", status=None).out):
             for line in lines:

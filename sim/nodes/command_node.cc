@@ -126,7 +126,11 @@ class CommandNode : public Node {
     if (!is_cut_ && may_be_empty && ReportsNoTests(tail_, reports)) tests_.ran_no_test = true;
     if (!is_cut_ && !death.by_signal && death.code == 1 && RejectsEmptySelection(tail_, reports))
       tests_.ran_no_test = true;
-    tests_.list = ListTests(is_cut_ ? std::string_view() : tail_, reports);
+    // A client may run many times.
+    for (std::string& test :
+         std::exchange(tests_.list, ListTests(is_cut_ ? std::string_view() : tail_, reports)).tolerated) {
+      if (std::ranges::count(tests_.list.tolerated, test) == 0) tests_.list.tolerated.push_back(std::move(test));
+    }
     const std::string digest = output_digest_.Get().Hex();
     if (death.by_request && !is_overdue_)
       return Json::ObjectOf({{"type", "error"}, {"code", kCrashCode}, {"digest", digest}});

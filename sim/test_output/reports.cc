@@ -52,6 +52,9 @@ class JunitXmlReader {
     } else if (element == "skipped") {
       // An expected failure has run.
       is_skipped_ = Attribute(fields, "type") != "pytest.xfail";
+      if (!is_skipped_) results_.list.tolerated.push_back(test_);
+    } else if (element == "flakyFailure" || element == "flakyError") {  // Maven, Gradle and nextest
+      results_.list.tolerated.push_back(test_);
     } else if (element == "failure" || element == "error") {
       ++listed_;
       is_in_failure_ = true;
@@ -89,6 +92,11 @@ void AddTestsOfJson(const Json& json, TestResults* results) {
   if (name != nullptr && name->is_string() && status != nullptr) {
     const bool has_failed = *status == Json("failed");
     (has_failed || *status == Json("passed") ? results->list.ran : results->list.skipped).push_back(name->AsString());
+    const Json *runs = json.Find("invocations"), *must_fail = json.Find("failing");
+    if ((runs != nullptr && runs->is_int() && runs->AsInt() > 1) ||
+        (must_fail != nullptr && *must_fail == Json(true))) {
+      results->list.tolerated.push_back(name->AsString());
+    }
     if (has_failed) results->failures.push_back(WithMessage(name->AsString(), ""));
   }
   for (const char* field : {"assertionResults", "examples", "testResults"}) {

@@ -29,7 +29,9 @@ void AddListedTest(std::string_view line, std::string_view next, TestList* list)
   } else if (line.starts_with("test ") && Contains(line, " ...")) {  // cargo
     add(TextBefore(TextBefore(line.substr(5), " ..."), " - should panic"), Contains(line, " ... ignored"));
   } else if (line.starts_with("test") && TextAfter(line, " ").starts_with('(')) {  // unittest
-    add(TextBefore(line, ")"), Contains(Contains(line, " ...") ? line : next, " ... skipped"));
+    const std::string_view result = Contains(line, " ...") ? line : next;
+    add(TextBefore(line, ")"), Contains(result, " ... skipped"));
+    if (Contains(result, " ... expected failure")) list->tolerated.emplace_back(TextBefore(line, ")"));
   } else if (Contains(line, "#test_") && Contains(line, " = ")) {  // minitest
     add(TextBefore(line, " = "), line.ends_with("= S"));
   } else if ((line.starts_with("ok ") || line.starts_with("not ok ")) && Contains(line, " - ")) {  // TAP
@@ -40,6 +42,30 @@ void AddListedTest(std::string_view line, std::string_view next, TestList* list)
   } else if (line == "PASS" || line.starts_with("ok  \t")) {
     list->hides_skips = true;
   }
+}
+
+// pytest's report omits reruns. Its progress lines have one character for each attempt, in the order of the report.
+void AddPytestReruns(const std::vector<std::string_view>& lines, TestList* list) {
+  if (std::ranges::none_of(
+          lines, [](std::string_view line) { return Contains(line, " passed") && Contains(line, " rerun in "); }))
+    return;
+  std::vector<std::string> ran = list->ran;
+  ran.erase(std::unique(ran.begin(), ran.end()), ran.end());
+  std::vector<std::string> named, counted;
+  size_t next = 0;
+  for (const std::string_view line : lines) {
+    if (Contains(line, "::") && Contains(line, " RERUN") && !line.starts_with('['))
+      named.emplace_back(TextBefore(line, " RERUN"));
+    if (!line.ends_with("%]")) continue;
+    const std::string_view marks = Trimmed(line.substr(0, line.rfind('[')));
+    for (const char mark : marks.substr(marks.rfind(' ') + 1)) {
+      if (mark == 'R' && next < ran.size()) counted.push_back(ran[next]);
+      if (mark != 'R' && mark != 's') ++next;
+    }
+  }
+  if (named.empty() && next == ran.size()) named = counted;
+  if (named.empty()) named.emplace_back();
+  list->tolerated.insert(list->tolerated.end(), named.begin(), named.end());
 }
 
 }  // namespace
@@ -69,6 +95,7 @@ TestList ListTests(std::string_view output, const std::vector<std::string>& repo
   for (size_t i = 0; i < lines.size(); ++i) {
     test_output::AddListedTest(test_output::LineAt(lines, i), test_output::LineAt(lines, i + 1), &list);
   }
+  test_output::AddPytestReruns(lines, &list);
   list.hides_skips = list.hides_skips && list.empty();
   return list;
 }

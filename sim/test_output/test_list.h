@@ -14,6 +14,9 @@ struct TestList {
 
   std::vector<std::string> ran = {};  // passed or failed
   std::vector<std::string> skipped = {};
+  // Failed, but the runner tolerates that, because the test is expected to fail or has passed on a rerun. An empty name
+  // stands for such a test that the runner does not name.
+  std::vector<std::string> tolerated = {};
   bool hides_skips = false;  // the runner prints the same for skipped tests as for passed ones
 };
 

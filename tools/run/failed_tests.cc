@@ -32,13 +32,14 @@ Json ToJson(const FailedTests& failed) {
                      Json::Array(failed.parents.begin(), failed.parents.end()),
                      failed.runner,
                      failed.missing_proof,
-                     failed.hides_skips};
+                     failed.hides_skips,
+                     Json::Array(failed.tolerated.begin(), failed.tolerated.end())};
 }
 
 FailedTests FailedTestsFromJson(const Json& json) {
   const Json::Array& parts = json.AsArray();
-  return {TextsOf(parts[0]),   parts[1].AsBool(),   TextsOf(parts[2]),
-          parts[3].AsString(), parts[4].AsString(), parts[5].AsBool()};
+  return {TextsOf(parts[0]),   parts[1].AsBool(), TextsOf(parts[2]), parts[3].AsString(),
+          parts[4].AsString(), parts[5].AsBool(), TextsOf(parts[6])};
 }
 
 }  // namespace gyre

@@ -16,8 +16,9 @@ struct FailedTests {
   bool is_complete = false;  // the runner ended normally, and these tests account for its count of failures
   std::vector<std::string> parents = {};  // as in TestResults
   std::string runner = {};
-  std::string missing_proof = {};  // empty if the whole suite is proven to have run (MissingProofOf)
-  bool hides_skips = false;        // as in TestList
+  std::string missing_proof = {};           // empty if the whole suite is proven to have run (MissingProofOf)
+  bool hides_skips = false;                 // as in TestList
+  std::vector<std::string> tolerated = {};  // likewise; only of a run that passes
 };
 
 // `program` is the command that printed the results.

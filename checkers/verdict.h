@@ -20,6 +20,8 @@ inline Validity Merge(Validity a, Validity b) { return a < b ? b : a; }
 struct Anomaly {
   std::string kind;  // a stable word: "lost", "stale", "duplicated", "G-single", ...
   Json witness;
+  // Tells two bugs of one kind apart: the operation with the wrong result, or the callers of a violated invariant.
+  std::string subject = {};
 };
 
 struct Verdict {

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_join.h"
 #include "checkers/compose.h"
 #include "checkers/linearizable/user_model.h"
 #include "checkers/user_call.h"
@@ -63,6 +64,19 @@ Json EntryForCheck(const History& history, const UserCall& call, size_t index, c
   return entry;
 }
 
+// Each line counts once, so that the depth of a recursion does not matter.
+std::string CallersOf(const Json& violation) {
+  constexpr size_t kMaxCallers = 4;
+  const Json* callers = violation.Find("callers");
+  if (callers == nullptr || !callers->is_array()) return "";
+  std::vector<std::string> lines;
+  for (const Json& caller : callers->AsArray()) {
+    const bool is_new = caller.is_string() && std::ranges::count(lines, caller.AsString()) == 0;
+    if (is_new && lines.size() < kMaxCallers) lines.push_back(caller.AsString());
+  }
+  return absl::StrJoin(lines, ", ");
+}
+
 absl::StatusOr<Anomaly> AnomalyOfViolation(const Json& violation, const History& history,
                                            const std::vector<UserCall>& calls) {
   const Json* message = violation.Find("message");
@@ -79,7 +93,7 @@ absl::StatusOr<Anomaly> AnomalyOfViolation(const Json& violation, const History&
   operations.erase(std::unique(operations.begin(), operations.end()), operations.end());
   Json witness = Json::ObjectOf({{"message", *message}, {"ops", std::move(operations)}});
   if (const Json* where = violation.Find("where"); where != nullptr && where->is_string()) witness.Set("where", *where);
-  return Anomaly{"invariant-violated", std::move(witness)};
+  return Anomaly{"invariant-violated", std::move(witness), CallersOf(violation)};
 }
 
 absl::StatusOr<Verdict> CheckInvariants(WorkloadProgram& program, const History& history,

@@ -183,7 +183,7 @@ Anomaly KeyCheck::Explain(const LinearOutcome& outcome) {
                                  {"states", std::move(states)}});
   if (key_ != nullptr) witness.Set("key", *key_);
   AddPath(outcome.paths.front(), stuck, &witness);
-  return {"unexpected-result", std::move(witness)};
+  return {"unexpected-result", std::move(witness), std::string(history_[stuck.invoke].f.text())};
 }
 
 absl::StatusOr<Verdict> KeyCheck::Run() {
@@ -251,7 +251,11 @@ absl::StatusOr<Verdict> CheckUserModel(const History& history, const std::vector
     if (!all.doubt.has_value()) all.doubt = std::move(one->doubt);
     if (one->anomalies.empty()) continue;
     if (has_keys) failures.push_back(key);
-    if (all.anomalies.size() < kMaxAnomaliesOfAKind) all.anomalies.push_back(std::move(one->anomalies[0]));
+    // The earliest wrong result is the failure of the run.
+    const auto end_of = [](const Anomaly& each) { return each.witness.Find("op")->AsArray().back().AsInt(); };
+    const auto later = std::ranges::upper_bound(all.anomalies, end_of(one->anomalies[0]), {}, end_of);
+    all.anomalies.insert(later, std::move(one->anomalies[0]));
+    if (all.anomalies.size() > kMaxAnomaliesOfAKind) all.anomalies.pop_back();
   }
   all.details = Json::ObjectOf({{"valid?", ToJson(all.valid)}, {"failures", std::move(failures)}});
   return all;

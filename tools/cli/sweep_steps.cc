@@ -87,7 +87,8 @@ void SweepEnd::AddFailure(const SweepOutcome& outcome) {
   const std::string group = GroupOf(outcome);
   const Json* known = failures.Find(group);
   Json failure = known != nullptr ? *known
-                                  : Json::ObjectOf({{"group", group},
+                                  : Json::ObjectOf({{"group", EndOf(outcome).group},
+                                                    {"subject", TextOrNull(outcome.summary.failure.subject)},
                                                     {"count", 0},
                                                     {"seed", ToString(SeedOf(outcome))},
                                                     {"status", static_cast<int>(outcome.status)},

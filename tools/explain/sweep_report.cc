@@ -92,9 +92,9 @@ void SweepReport::Add(const SweepOutcome& outcome) {
   SweepOutcome redacted;
   redacted.status = outcome.status;
   redacted.summary.failure = WithoutOutput(outcome.summary.failure);
-  cases_.push_back({SeedOf(outcome), outcome.status, outcome.summary.wall_seconds, failed ? GroupOf(outcome) : "",
+  cases_.push_back({SeedOf(outcome), outcome.status, outcome.summary.wall_seconds, EndOf(outcome).group,
                     failed ? outcome.text : "", failed ? outcome.command : "", is_new,
-                    failed ? GroupOf(redacted) : ""});
+                    EndOf(redacted).group});
 }
 
 uint64_t SweepReport::GroupSize(const SweepOutcome& outcome) const {

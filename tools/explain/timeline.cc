@@ -125,7 +125,7 @@ std::string RestOfMessages(const std::vector<ShownMessage>& messages, const std:
 std::vector<uint32_t> ChooseOperations(const RunResult& result) {
   const History& history = result.simulation.history;
   const std::vector<int64_t> named =
-      result.anomalies.empty() ? std::vector<int64_t>() : NamedOperations(result.anomalies[0].witness);
+      OperationsOfFailure(result);
   const int64_t last = named.empty() ? static_cast<int64_t>(history.size()) : named.back();
   const auto rank = [&](uint32_t i) {
     if (std::binary_search(named.begin(), named.end(), int64_t{i})) return int64_t{-1};
@@ -217,7 +217,7 @@ std::string StoryTeller::Tell(const RunResult& result, const std::string& journa
   if (std::any_of(chosen.begin(), chosen.end(), [&](const ShownMessage& sent) { return singled_.contains(sent.id); })) {
     text += "* marks a message whose delay, loss or duplication matters. All other messages have the same delay.\n";
   }
-  if (result.anomalies.empty()) return text;
+  if (FirstProblemOf(result).anomaly == nullptr) return text;
   const Anomaly& first = result.anomalies[0];
   const std::string headline = HeadlineOf(first, config_, result.simulation.history);
   if (!headline.empty()) text = Concat(headline, "\n\n", text);

@@ -254,7 +254,7 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   absl::StatusOr<Cause> cause = ReadCause(directory, &told->record.config);
   if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
   if (cause.ok()) PutCauseFirst(*cause, told.get());
-  std::stable_partition(stories.begin(), stories.end(), IsUsersOwn);
+  if (summary.failure.symptom.empty()) std::stable_partition(stories.begin(), stories.end(), IsUsersOwn);
   if (absl::Status status = AddEvidence(directory, findings, told.get()); !status.ok()) return status;
   return told;
 }

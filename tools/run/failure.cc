@@ -15,7 +15,7 @@ static void ListFields(WitnessStep& of, auto visit) { visit("f", of.f), visit("a
 static void ListFields(Failure& of, auto visit) {
   visit("source", of.source), visit("test", of.test), visit("place", of.place), visit("message", of.message);
   visit("checksum", of.checksum), visit("witness", of.witness), visit("listed_test", of.listed_test);
-  visit("site_by_last_line", of.site_by_last_line);
+  visit("subject", of.subject), visit("site_by_last_line", of.site_by_last_line), visit("symptom", of.symptom);
 }
 
 namespace {
@@ -39,7 +39,7 @@ bool HasStoredSite(const std::string& site, const Failure& now, bool is_edited) 
 
 FailureMatch Compare(const Failure& saved, const Failure& now, bool is_edited) {
   using enum FailureMatch;
-  if (saved.anomaly != now.anomaly) return kOther;
+  if (saved.anomaly != now.anomaly) return saved.may_be_symptom && saved.anomaly == now.symptom ? kSame : kOther;
   if (saved.stored_site.has_value()) {
     if (HasStoredSite(*saved.stored_site, now, is_edited)) return kSame;
     return !now.test.empty() && saved.stored_site->starts_with(Concat(now.source, ": ", now.test, ":")) ? kSameTest
@@ -53,11 +53,13 @@ FailureMatch Compare(const Failure& saved, const Failure& now, bool is_edited) {
   }
   if (!saved.checksum.empty() && now.checksum.empty()) return Compare(saved, WithoutOutput(now), is_edited);
   const bool has_message = IsSameText(saved.message, now.message, is_edited) && saved.checksum == now.checksum;
+  const bool has_subject = saved.subject.empty() || now.subject.empty() || saved.subject == now.subject ||
+                           std::ranges::count(saved.witness, now.subject, &WitnessStep::f) > 0;
   // The message of an invariant may have names in it, which no mask covers.
   if (saved.anomaly == "invariant-violated")
-    return saved.place == now.place || (is_edited && has_message) ? kSame : kOther;
+    return (saved.place == now.place && has_subject) || (is_edited && has_message) ? kSame : kOther;
   const bool has_source = IsSameText(saved.source, now.source, is_edited) || (is_edited && !saved.test.empty());
-  if (!has_source || saved.test != now.test) return kOther;
+  if (!has_source || !has_subject || saved.test != now.test) return kOther;
   // An edit may rename the function of a crash, and earlier releases stored none.
   if (!is_edited && !saved.place.empty() && !now.place.empty() && saved.place != now.place) return kOther;
   if (has_message) return kSame;
@@ -76,8 +78,13 @@ std::string SiteOf(const Failure& failure) {
 
 std::string NameOf(const Failure& failure) {
   const std::string site = SiteOf(failure);
-  const std::string function = failure.place.empty() || failure.place == site ? "" : Concat(" in ", failure.place);
-  return site.empty() ? failure.anomaly : Concat(failure.anomaly, function, " (", site, ")");
+  const std::string& within = site.empty() || failure.place == site ? failure.subject : failure.place;
+  return Concat(failure.anomaly, within.empty() ? "" : " in ", within, site.empty() ? "" : Concat(" (", site, ")"));
+}
+
+Failure WithoutSubject(Failure failure) {
+  failure.subject.clear();
+  return failure;
 }
 
 Failure WithoutOutput(Failure failure) {

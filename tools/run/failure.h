@@ -30,9 +30,13 @@ struct Failure {
   // The witness. A changed program passes only if these run again.
   std::vector<WitnessStep> witness = {};
   std::string listed_test = {};  // as TestFailure::listed
+  std::string subject = {};      // as in Anomaly; an empty one matches any
   // Earlier releases stored only the site, and some took it from a crashed node's last line.
   std::optional<std::string> stored_site = {};
   std::string site_by_last_line = {};
+  // The anomaly that followed a node's problem. Earlier releases named such a run by that anomaly.
+  std::string symptom = {};
+  bool may_be_symptom = false;  // one of those releases recorded this failure; not in JSON
 };
 
 enum class FailureMatch : uint8_t {
@@ -40,14 +44,17 @@ enum class FailureMatch : uint8_t {
   kSameTest,  // the same test or script fails with another message
   kOther,
 };
-// With `is_edited`, the program has changed, so line numbers and constants may differ.
+// With `is_edited`, the program has changed, so line numbers and constants may differ. One bug can break several
+// operations of a model, so each operation of the saved witness counts as its subject.
 FailureMatch Compare(const Failure& saved, const Failure& now, bool is_edited = false);
 
 // "pytest: test_total: assert total == 4"; empty for most anomalies of checkers.
 std::string SiteOf(const Failure& failure);
-// "lost", "exit (exit 2: no quorum)". Two failures of one program have the same name if Compare finds them the same.
+// "lost", "exit (exit 2: no quorum)", "unexpected-result in hold".
 std::string NameOf(const Failure& failure);
 
+// For runs of one scenario, in which another subject is no sign of another bug.
+Failure WithoutSubject(Failure failure);
 // The failure without text from the program's output. Compare still recognizes it.
 Failure WithoutOutput(Failure failure);
 // Enough to tell two texts apart, but too short to recover either.

@@ -61,7 +61,7 @@ void AddFailedTest(const MaskedFacts& facts, Failure* failure) {
 }
 
 Failure FailureOfAnomaly(const Anomaly& anomaly, const MaskedFacts& facts) {
-  Failure failure = {anomaly.kind};
+  Failure failure = {.anomaly = anomaly.kind, .subject = anomaly.subject};
   if (anomaly.kind == "invariant-violated") {
     failure.place = facts["where"];
     failure.message = Shortened(test_output::MaskValues(facts["message"]), kSiteColumns);
@@ -116,16 +116,27 @@ void AddIntegers(const Json& json, std::vector<int64_t>* integers) {
   for (const Json& each : json.AsArray()) AddIntegers(each, integers);
 }
 
+// A crash makes its clients time out. Returns nullptr unless such a finding comes before all anomalies.
+const RunFinding* FindingBeforeAnomalies(const RunResult& result) {
+  const std::vector<RunFinding>& findings = result.simulation.findings;
+  const auto finding = std::ranges::find_if(findings, &RunFinding::invalidates);
+  if (finding == findings.end() || result.simulation.reason != EndReason::kCompleted) return nullptr;
+  const auto is_later = [&](const Anomaly& each) {
+    return EndOfOperations(NamedOperations(each.witness), result.simulation.history).value_or(Instant::Max()) >
+           finding->time;
+  };
+  return std::ranges::all_of(result.anomalies, is_later) ? &*finding : nullptr;
+}
+
 }  // namespace
 
 FirstProblem FirstProblemOf(const RunResult& result) {
+  if (const RunFinding* finding = FindingBeforeAnomalies(result)) return {.finding = finding};
   const bool storm = result.simulation.reason == EndReason::kMessageStorm;  // which explains whatever clients saw
   if (!result.anomalies.empty() && !storm) return {.anomaly = result.anomalies.data()};
   if (result.simulation.reason != EndReason::kCompleted) return {.ended_early = true};
-  for (const auto matters : {&RunFinding::invalidates, &RunFinding::casts_doubt}) {
-    for (const RunFinding& finding : result.simulation.findings) {
-      if (finding.*matters) return {.finding = &finding};
-    }
+  for (const RunFinding& finding : result.simulation.findings) {
+    if (finding.casts_doubt) return {.finding = &finding};
   }
   return {};
 }
@@ -141,8 +152,8 @@ Failure FailureOf(const RunResult& result, const ValueMasker& secrets) {
   if (const CodeEvent* crash = FatalCrashOf(result); crash != nullptr && first.finding != nullptr) {
     if (const CodeFrame* frame = FrameOfCrash(*crash)) failure.place = Shortened(frame->line.function, kSiteColumns);
   }
-  failure.witness =
-      WitnessStepsOf(result.simulation.history, NamedOperations(first.anomaly ? first.anomaly->witness : Json()));
+  if (first.finding != nullptr && !result.anomalies.empty()) failure.symptom = result.anomalies[0].kind;
+  failure.witness = WitnessStepsOf(result.simulation.history, OperationsOfFailure(result));
   return failure;
 }
 
@@ -153,6 +164,22 @@ std::vector<int64_t> NamedOperations(const Json& witness) {
   }
   std::sort(positions.begin(), positions.end());
   return positions;
+}
+
+std::vector<int64_t> OperationsOfFailure(const RunResult& result) {
+  const Anomaly* anomaly = FirstProblemOf(result).anomaly;
+  return anomaly == nullptr ? std::vector<int64_t>() : NamedOperations(anomaly->witness);
+}
+
+std::optional<Instant> EndOfOperations(const std::vector<int64_t>& positions, const History& history) {
+  std::optional<Instant> end;
+  for (const int64_t position : positions) {
+    if (position < 0 || std::cmp_greater_equal(position, history.size())) continue;
+    const auto own = static_cast<uint32_t>(position);
+    const uint32_t last = history.pair(own) == History::kNone ? own : std::max(own, history.pair(own));
+    end = std::max(end.value_or(Instant()), history[last].time);
+  }
+  return end;
 }
 
 size_t FirstFaultIn(const History& history) {

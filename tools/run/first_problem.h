@@ -22,6 +22,10 @@ Failure FailureOf(const RunResult& result, const ValueMasker& secrets);
 // The positions in the history of the operations that an anomaly's witness names, ascending.
 std::vector<int64_t> NamedOperations(const Json& witness);
 
+// Those of the first problem.
+std::vector<int64_t> OperationsOfFailure(const RunResult& result);
+// When the last of those operations completed.
+std::optional<Instant> EndOfOperations(const std::vector<int64_t>& positions, const History& history);
 // The position of the first fault, or the size of the history.
 size_t FirstFaultIn(const History& history);
 // As WitnessStep::f.

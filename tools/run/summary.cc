@@ -11,9 +11,8 @@ namespace gyre {
 namespace {
 
 bool ShownAtEnd(const RunConfig& config, const RunResult& result) {
-  if (result.anomalies.empty()) return false;
   const History& history = result.simulation.history;
-  const std::vector<int64_t> named = NamedOperations(result.anomalies[0].witness);
+  const std::vector<int64_t> named = OperationsOfFailure(result);
   return std::any_of(named.begin(), named.end(), [&](int64_t position) {
     const size_t at = static_cast<size_t>(position);
     if (at >= history.size() || history[at].type != OpType::kInvoke) return false;
@@ -75,7 +74,7 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   }
   summary.virtual_time = Duration(result.simulation.end.ns());
   summary.wall_seconds = result.wall_seconds;
-  const std::vector<int64_t> named = NamedOperations(result.anomalies.empty() ? Json() : result.anomalies[0].witness);
+  const std::vector<int64_t> named = OperationsOfFailure(result);
   summary.in_recovery =
       !named.empty() && std::cmp_greater_equal(named.back(), StartOfRecovery(result.simulation.history));
   for (const Op& op : result.simulation.history.ops()) {

@@ -19,9 +19,16 @@ FailureGate FailureGate::Of(const RunSummary& run, const std::string& failed_tes
   return {run.failure, HasFailed(run, failed_test) ? failed_test : "", run.at_end};
 }
 
+FailureMatch FailureGate::Match(const RunSummary& run) const {
+  // An edit can move a wrong result to any of a few saved operations. The recovery check draws new operations.
+  constexpr uint64_t kFewOperations = 12;
+  const bool takes_any = is_edited && failure.place.empty() && !run.in_recovery && run.operations <= kFewOperations;
+  return MatchOf(takes_any ? WithoutSubject(failure) : failure, run, is_edited);
+}
+
 bool FailureGate::IsIn(const RunSummary& run) const {
   if (!test.empty()) return HasFailed(run, test);
-  return MatchOf(failure, run, is_edited) == FailureMatch::kSame && (run.at_end || !needs_final);
+  return Match(run) == FailureMatch::kSame && (run.at_end || !needs_final);
 }
 
 bool FailureGate::IsAbsentFrom(const RunSummary& run, Bar bar) const {

@@ -19,6 +19,7 @@ struct FailureGate {
   // If `failed_test` is one of the run's failed tests, only that test's result counts.
   static FailureGate Of(const RunSummary& run, const std::string& failed_test = "");
 
+  FailureMatch Match(const RunSummary& run) const;
   bool IsIn(const RunSummary& run) const;
   bool IsAbsentFrom(const RunSummary& run, Bar bar = Bar::kPasses) const;
   // The same failure, which any operation may show.
@@ -27,7 +28,7 @@ struct FailureGate {
   Failure failure = {};
   std::string test = {};
   bool needs_final = false;  // a final operation must show it, since a correct system may lag behind before that
-  bool is_edited = false;    // as for Compare
+  bool is_edited = false;    // as for Compare; the runs have the saved operations
 };
 
 // Checks the first run of a search. The error is "aborted" if a run that was `recorded` as a failure no longer fails

@@ -72,12 +72,12 @@ std::vector<int64_t> NumbersIn(const Json& list) {
 }
 
 Json DetailsOf(const RunConfig& config, const RunResult& result, FailureLocator locate, const DecisionLog& log) {
-  const Anomaly* earliest = result.anomalies.empty() ? nullptr : EarliestOf(result.anomalies, result.anomalies[0].kind);
+  const FirstProblem problem = FirstProblemOf(result);
+  const Anomaly* earliest = problem.anomaly == nullptr ? nullptr : EarliestOf(result.anomalies, problem.anomaly->kind);
   const Witness witness = WitnessOf(result);
   FailureLocation first = locate == nullptr ? FailureLocation() : locate(config, result, earliest);
   if (earliest == nullptr) {
-    const RunFinding* finding = FirstProblemOf(result).finding;
-    first = {finding == nullptr ? "" : finding->node, {}, witness.shown, first.headline};
+    first = {problem.finding == nullptr ? "" : problem.finding->node, {}, witness.shown, first.headline};
   }
   const Json script = result.script ? WriteScript(WithRecordedScript(config, result)) : Json();
   return Json::ObjectOf({{"decisions", log.ToJson()},
@@ -138,12 +138,9 @@ Witness WitnessOf(const RunResult& result) {
   for (const Anomaly& anomaly : result.anomalies) {
     Witness witness = {NamedOperations(anomaly.witness), Instant()};
     std::erase_if(witness.operations, [&](int64_t at) { return at < 0 || std::cmp_greater_equal(at, history.size()); });
-    if (anomaly.kind != result.anomalies[0].kind || witness.operations.empty()) continue;
-    for (const int64_t position : witness.operations) {
-      const auto own = static_cast<uint32_t>(position);
-      const uint32_t last = history.pair(own) == History::kNone ? own : std::max(own, history.pair(own));
-      witness.shown = std::max(witness.shown, history[last].time);
-    }
+    const Anomaly& first = result.anomalies[0];
+    if (anomaly.kind != first.kind || anomaly.subject != first.subject || witness.operations.empty()) continue;
+    witness.shown = *EndOfOperations(witness.operations, history);
     const auto rank = [](const Witness& each) { return std::pair(each.operations.size(), each.shown); };
     if (best.operations.empty() || rank(witness) < rank(best)) best = std::move(witness);
   }

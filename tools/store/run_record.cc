@@ -138,6 +138,8 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
   record.result = *std::move(summary);
   // These releases had no recovery check. Its operations would turn a passing test into a different test.
   constexpr int64_t kLastRulesWithoutRecovery = 26;
+  constexpr int64_t kLastRulesThatNameSymptoms = 60;
+  record.result.failure.may_be_symptom = record.rules <= kLastRulesThatNameSymptoms;
   if (record.rules <= kLastRulesWithoutRecovery && record.result.valid == Validity::kValid &&
       config->Find("recover-within") == nullptr) {
     record.config.recover_within = Duration();

@@ -179,6 +179,7 @@ absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
   absl::StatusOr<RunRecord> record = RecordFromJson(*json);
   if (!record.ok()) return reject(absl::StrReplaceAll(record.status().message(), {{" in run.json", ""}}));
   seed.record = *std::move(record);
+  if (seed.failure.has_value()) seed.failure->identity.may_be_symptom = seed.record.result.failure.may_be_symptom;
   const Json* scenario = json->Find("scenario");
   seed.record.is_edited = scenario != nullptr && *scenario != Json(ChecksumOfScenario(*json->Find("config")));
   MakePathsAbsolute(path, &seed.record);

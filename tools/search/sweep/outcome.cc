@@ -10,7 +10,11 @@ std::string GroupOf(const SweepOutcome& outcome) {
   return NameOf(summary.failure);
 }
 
-SeedEnd EndOf(const SweepOutcome& outcome) { return {outcome.status, IsFailure(outcome) ? GroupOf(outcome) : ""}; }
+SeedEnd EndOf(const SweepOutcome& outcome) {
+  if (outcome.status == ExitStatus::kInvalid && !outcome.summary.failure.subject.empty())
+    return {outcome.status, NameOf(WithoutSubject(outcome.summary.failure))};
+  return {outcome.status, IsFailure(outcome) ? GroupOf(outcome) : ""};
+}
 
 bool IsNewFailure(const SweepOutcome& outcome) { return IsFailure(outcome) && outcome.against != EndOf(outcome); }
 

@@ -44,6 +44,7 @@ inline Seed SeedOf(const SweepOutcome& outcome) { return {outcome.seed, outcome.
 // "internal-error".
 std::string GroupOf(const SweepOutcome& outcome);
 inline bool IsFailure(const SweepOutcome& outcome) { return outcome.status != ExitStatus::kValid; }
+// Its group lacks the subject, like the groups in reports for scripts.
 SeedEnd EndOf(const SweepOutcome& outcome);
 // Whether the seed fails, and differently from the old program.
 bool IsNewFailure(const SweepOutcome& outcome);

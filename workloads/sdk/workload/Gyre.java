@@ -323,12 +323,13 @@ public final class Gyre {
             List<Long> ops = new ArrayList<>();
             if (error instanceof Violation violation) for (Op op : violation.ops) ops.add(op.integer("index"));
             if (checked != null) ops.add(checked.integer("index"));
-            String where = "";
+            List<String> places = new ArrayList<>();
             for (StackTraceElement frame : error.getStackTrace()) {
-                if (where.isEmpty() && isOwn(frame, workload)) where = frame.getFileName() + ":" + frame.getLineNumber();
+                if (frame.getClassName().equals(Gyre.class.getName()) && !places.isEmpty()) break;
+                if (isOwn(frame, workload)) places.add(frame.getFileName() + ":" + frame.getLineNumber());
             }
             return object("message", error.getMessage() == null ? "an assertion failed" : error.getMessage(),
-                    "ops", ops, "where", where);
+                    "ops", ops, "where", places.isEmpty() ? "" : places.remove(0), "callers", places);
         }
     }
 

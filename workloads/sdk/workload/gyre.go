@@ -77,15 +77,24 @@ type Workload[S any] struct {
 
 // Violation is the result of a check that fails.
 type Violation struct {
-	Message string `json:"message"`
-	Ops     []int  `json:"ops"`
-	Where   string `json:"where"`
+	Message string   `json:"message"`
+	Ops     []int    `json:"ops"`
+	Where   string   `json:"where"`
+	Callers []string `json:"callers"`
 }
 
 // Violated takes the operations of the history that prove the violation.
 func Violated(message string, ops ...Op) *Violation {
 	_, file, line, _ := runtime.Caller(1)
-	violation := &Violation{strings.ToValidUTF8(message, "?"), []int{}, fmt.Sprintf("%s:%d", filepath.Base(file), line)}
+	violation := &Violation{strings.ToValidUTF8(message, "?"), []int{}, fmt.Sprintf("%s:%d", filepath.Base(file), line), []string{}}
+	_, library, _, _ := runtime.Caller(0)
+	for depth := 2; ; depth++ {
+		_, caller, number, ok := runtime.Caller(depth)
+		if !ok || caller == library {
+			break
+		}
+		violation.Callers = append(violation.Callers, fmt.Sprintf("%s:%d", filepath.Base(caller), number))
+	}
 	for _, op := range ops {
 		violation.Ops = append(violation.Ops, op.Int("index"))
 	}

@@ -140,9 +140,10 @@ function violationIn(workload, history) {
     }
   } catch (error) {
     if (!(error instanceof Violation) && error.code !== 'ERR_ASSERTION') throw error;
-    const place = error.stack.match(/\n +at .*?(\/[^\n]*:\d+):\d+/)?.[1] ?? '';
+    const [where = '', ...outer] = [...error.stack.matchAll(/\n +at .*?(\/[^\n]*:\d+):\d+/g)].map(([, at]) => path.basename(at));
+    const end = outer.findIndex((place) => /^gyre\.c?js:/.test(place));
     const ops = [...(error.ops ?? []), ...checked].map((op) => op.index);
-    return { message: error.message, ops, where: path.basename(place) };
+    return { message: error.message, ops, where, callers: end < 0 ? outer : outer.slice(0, end) };
   }
   return null;
 }

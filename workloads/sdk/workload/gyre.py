@@ -199,6 +199,17 @@ def _innermost(error: BaseException) -> TracebackType:
     return trace
 
 
+def _callers(error: BaseException) -> list[str]:
+    """The workload's lines that led to the innermost line. They tell apart two invariants that share a helper."""
+    lines, trace = [], error.__traceback__
+    while trace and trace.tb_next:
+        path = trace.tb_frame.f_code.co_filename
+        if path != __file__ and not _is_library(trace):
+            lines.append(f"{os.path.basename(path)}:{trace.tb_lineno}")
+        trace = trace.tb_next
+    return lines[::-1]
+
+
 class _LineWatch:
     """Records which lines of the model's `step` have run."""
 
@@ -312,7 +323,7 @@ class _Model:
             path, line = trace.tb_frame.f_code.co_filename, trace.tb_lineno
             return {"violation": {"message": str(error) or linecache.getline(path, line).strip(),
                                   "ops": [op["index"] for op in (*getattr(error, "ops", ()), *checked)],
-                                  "where": f"{os.path.basename(path)}:{line}"}}
+                                  "where": f"{os.path.basename(path)}:{line}", "callers": _callers(error)}}
         return {"violation": None}
 
     @staticmethod

@@ -62,6 +62,8 @@ bool IsNewerThanWatch(const std::string& path, const struct stat& status) {
          std::ranges::count(kLocal, static_cast<uint32_t>(system.f_type)) > 0;
 }
 
+bool has_own_listings = false;
+
 // The first key of the form "refresh N" that the table lacks.
 std::string NextRefreshKey() {
   for (int count = 0;; ++count) {
@@ -95,6 +97,10 @@ void WatchInputs() {
 void RefreshListings() {
   if (input_watch != nullptr) input_watch->others.Insert(NextRefreshKey(), "");
 }
+
+OwnListings::OwnListings() { has_own_listings = true; }
+
+OwnListings::~OwnListings() { has_own_listings = false; }
 
 UnwatchedDirectory::UnwatchedDirectory(std::string path) : path_(std::move(path)) { UnwatchedPaths().push_back(path_); }
 
@@ -142,7 +148,7 @@ std::string ChangedInput() {
 std::optional<std::map<std::string, uint8_t>> FirstListingOf(const std::string& directory) {
   struct stat status = {};
   if (!IsWatched(directory) || stat(directory.c_str(), &status) != 0) return std::nullopt;
-  const std::string key = NextRefreshKey() + directory;
+  const std::string key = Concat(NextRefreshKey(), has_own_listings ? " own" : "", directory);
   const std::string stamp = StampOfInput(status);
   if (!input_watch->others.Find(key).has_value()) input_watch->others.Insert(key, stamp + EncodedListingOf(directory));
   const std::string_view first = input_watch->others.Find(key).value_or("");

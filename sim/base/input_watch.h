@@ -17,6 +17,15 @@ void WatchInputs();
 // Lets later runs see a directory that gyre has created, as a replay will.
 void RefreshListings();
 
+// The same for as long as it lives. Afterward, runs see the earlier listings again, and so repeat their digests.
+class OwnListings {
+ public:
+  OwnListings();
+  ~OwnListings();
+  OwnListings(const OwnListings&) = delete;
+  OwnListings& operator=(const OwnListings&) = delete;
+};
+
 // While it lives, this process does not watch the files below the directory. An empty path stands for all files.
 class UnwatchedDirectory {
  public:

@@ -114,7 +114,7 @@ class Judge(StackTestCase):
             self.write("seeds/bug.json", saved.replace(old, new, 1))
             self.assertIn(error, self.sh("gyre replay seeds/bug.json", 254))
         self.write("seeds/bug.json", saved)
-        self.write("test.sh", "")
+        self.write("test.sh", "echo error: other; exit 1")
         for command in "save --update seeds/bug.json --nearby 1", "shrink", "bisect":
             self.sh(f"gyre {command}", 3)
         self.assertEqual(self.read("seeds/bug.json"), saved)

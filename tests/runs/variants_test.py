@@ -186,7 +186,7 @@ class StaleLeader(Changes):
         Message("reproduced-digest").assert_in(self.replay(status=1).out)
         self.link("")
         Message("weak-and-unmeasured").assert_in(self.replay("--nearby", "2", status=0).out)
-        Message("saved-after-the-fix").assert_in(self.gyre("save", "--update", "bug.json", "--nearby", "2", status=3).err)
+        Message("saved-after-the-fix").assert_in(self.gyre("save", "--update", "store/latest", "bug.json", "--nearby", "2", status=3).err)
         self.assertNotIn("operations", self.seed()["config"])
         self.link("leader-reads-locally")
         self.gyre("save", "--update", "bug.json", "--nearby", "2", status=0)

@@ -11,8 +11,9 @@ cli_lib = static_library('cli',
   'journal.cc', 'look_in.cc', 'man_page.cc', 'merge.cc', 'named_tests.cc', 'new.cc', 'plot.cc', 'replay.cc', 'replay_seeds.cc',
   'run.cc', 'save.cc', 'serve.cc', 'shrink.cc', 'stored_run.cc', 'sweep.cc', 'sweep_engine.cc', 'sweep_queries.cc', 'sweep_subject.cc',
   'test.cc', 'version.cc', 'why_late.cc', 'zoo.cc',
-  'coverage_file.cc', 'debug.cc', 'needed_inputs.cc', 'new_files.cc', 'pack.cc', 'replay_judge.cc', 'scenario.cc',
+  'coverage_file.cc', 'debug.cc', 'needed_inputs.cc', 'new_files.cc', 'pack.cc', 'replay_search.cc', 'scenario.cc',
   'failed_test_alone.cc', 'report_runs.cc', 'saved_test.cc', 'shareable_seed.cc', 'sweep_steps.cc',
+  'known_failures.cc', 'record_fix.cc',
   text_source,
   kwargs: tool_code, dependencies: [web, pack, debugger])
 # Whole, as each command registers itself.

@@ -14,11 +14,11 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/look_in.h"
-#include "tools/cli/replay_judge.h"
+#include "tools/cli/replay_search.h"
 #include "tools/cli/replay_seeds.h"
 #include "tools/cli/saved_test.h"
 #include "tools/cli/stored_run.h"
-#include "tools/explain/replay_judgement.h"
+#include "tools/explain/digest_comparison.h"
 #include "tools/explain/results.h"
 #include "tools/explain/variant_text.h"
 #include "tools/pack/overlay.h"
@@ -175,13 +175,6 @@ absl::Status CopyNodeFiles(const std::string& directory, const std::string& to) 
   return error ? FileError("copy files to", to, error.value()) : absl::OkStatus();
 }
 
-// Returns the exit status for `git bisect run`: 125 if the replay has no verdict, or has another failure.
-ExitStatus ForBisect(ExitStatus status, ReplayAnswer answer, const StoredRun& run) {
-  const bool is_open = answer == ReplayAnswer::kFailsDifferently || answer == ReplayAnswer::kNotExercised ||
-                       status == ExitStatus::kNotReproduced || run.result.simulation.reason == EndReason::kSetupFailed;
-  return is_open ? ExitStatus::kSkip : status;
-}
-
 class Replay {
  public:
   Replay(const CommandLine<ReplayOptions>& line, const Console& console)
@@ -258,19 +251,18 @@ class Replay {
 
   bool FindsDecidingVariant(const Recorded& recorded, const RunConfig& config, const StoredRun& run) {
     if (variant_ != nullptr) return false;
-    const ReplayJudgement judgement = JudgeReplay(recorded.record, "", run.record, "", false);
-    const ReplayOutcome outcome =
-        flags_.override_file.empty() ? OutcomeOfReplay(recorded, run, judgement) : ReplayOutcome::kDecided;
+    const DigestComparison digests = CompareDigests(recorded.record, "", run.record, "", false);
+    has_edits_ = digests.has_edits;
+    const ScenarioRun scenario = ScenarioRunOf(recorded, run.record, run.result, digests.has_changed() && flags_.override_file.empty());
     const bool is_inspected = flags_.look.is_given() || !flags_.strace.empty() || !flags_.keep_files.empty();
     replayed_ = config;
-    ReplayJudge judge({flags_.pool, is_inspected ? 0 : flags_.nearby, StackOf(flags_), flags_.bisect}, &console_);
-    verdict_ = judge.Judge(recorded, config, run.record.result, outcome);
+    verdict_ = JudgeInCheckout(recorded, config, scenario, {flags_.pool, is_inspected ? 0 : flags_.nearby, flags_.bisect}, StackOf(flags_), console_);
     if (!verdict_.search.has_value()) return false;
     missed_ = DescribeMissedPauses(PausesMissedBy(recorded.record, run.record, run.result.unmatched_overrides));
     if (!verdict_.deciding.has_value()) return false;
     variant_ = &*verdict_.deciding;
-    const char* const saved_run = outcome == ReplayOutcome::kPasses          ? "passes"
-                                  : outcome == ReplayOutcome::kChecksNothing ? "checks nothing now"
+    const char* const saved_run = scenario.end == ScenarioRun::End::kPasses          ? "passes"
+                                  : scenario.end == ScenarioRun::End::kChecksNothing ? "checks nothing now"
                                                                              : "has another problem";
     console_.Print(
         Concat("\n", std::exchange(missed_, ""), "The saved run ", saved_run, ". This is ", variant_->name, ":\n\n"));
@@ -360,9 +352,9 @@ class Replay {
                                  {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand(config), run.picture}));
     if (!verdict_.search.has_value()) console_.Print(Unmatched(run.result));
     if (run.status == ExitStatus::kInterrupted) return run.status;
-    const ReplayJudgement judgement =
-        JudgeReplay(recorded.record, recorded.store, run.record, directory, forced || variant_ != nullptr);
-    console_.Print(judgement.text);
+    const DigestComparison digests =
+        CompareDigests(recorded.record, recorded.store, run.record, directory, forced || variant_ != nullptr);
+    console_.Print(digests.text);
     if (!config.pack.empty() && !overlay_.has_value() && run.status == ExitStatus::kInvalid) {
       console_.Print("This replay ran the files of a pack. To try a fix, add `--project .` in your checkout.\n");
     }
@@ -370,22 +362,19 @@ class Replay {
     const RunSummary result = verdict_.Applied(run.record.result);
     if (Interrupted()) return ExitStatus::kInterrupted;
     if (recorded.expect.has_value()) {
-      const SeedExpectation got = ExpectationOf(result);
-      const bool looks_fixed = !forced && LooksFixed(judgement.reproduction, *recorded.expect, got);
+      const std::string advice = has_edits_ && IsTheRecordedRun() && !flags_.bisect ? AdviceToRecordFix(verdict_, recorded, place_) : "";
+      const bool looks_fixed = has_edits_ && verdict_.search && verdict_.answer == ReplayAnswer::kPasses;
       const bool must_hold = !looks_fixed && MustHold(*recorded.expect, recorded.record);
       const std::string_view otherwise = must_hold ? "NOT AS EXPECTED: should be " : "Formerly: ";
-      console_.Print(Concat(got == *recorded.expect ? "As the seed file expects: " : otherwise,
-                            ToString(*recorded.expect), ".\n", looks_fixed ? kFixedSeedHint : ""));
+      console_.Print(Concat(IsAsExpected(recorded, verdict_.answer, result) ? "As the seed file expects: " : otherwise,
+                            ToString(*recorded.expect), ".\n", advice));
     }
-    const bool failed = judgement.reproduction == Reproduction::kNotReproduced ||
-                        (variant_ != nullptr && variant_->summary.valid != run.result.valid) ||
-                        (judgement.reproduction == Reproduction::kOtherCalls && flags_.strict);
-    ExitStatus status = failed ? ExitStatus::kNotReproduced : StatusOf(result);
-    if (flags_.bisect) status = ForBisect(status, verdict_.answer, run);
+    const bool is_reproduced = digests.IsReproduced(flags_.strict) && (variant_ == nullptr || variant_->summary.valid == run.result.valid);
+    const ExitStatus status = StatusOfReplay(flags_.bisect ? ReplayMode::kBisect : ReplayMode::kOneRun, recorded, verdict_.answer, result, is_reproduced);
     if (flags_.json) {
       Json json = ToJson(result);
       json.Set("status", static_cast<int>(status));
-      verdict_.AddTo(recorded, replayed_, failing, &json);
+      AddToJson(verdict_, recorded, replayed_, failing, &json);
       console_.PrintLines(Concat(json.Dump(), "\n"));
     }
     return status;
@@ -399,7 +388,7 @@ class Replay {
     const std::string other =
         search && search->different && !is_shown && !overlay_ ? StoreVariant(search->different->config) : "";
     console_.Print(Concat(DescribeOtherFailure(*recorded.failure, run.record.result), missed_,
-                          verdict_.Text(*recorded.failure, replayed_, other)));
+                          DescribeVerdict(verdict_, *recorded.failure, replayed_, other)));
     return is_shown && variant_ != nullptr ? run.record.result.store : other;
   }
 
@@ -415,6 +404,7 @@ class Replay {
   RunConfig replayed_;                   // before the search
   std::string missed_;                   // lines about saved pauses
   const VariantRun* variant_ = nullptr;  // of verdict_; it has taken the place of the replay
+  bool has_edits_ = false;  // as in DigestComparison
   bool is_latest_ = false;  // the new run, of the store that it was written to
 };
 
@@ -432,7 +422,7 @@ ExitStatus ReplayAll(CommandLine<ReplayOptions>& line, const Console& console) {
                   console);
   }
   return ReplaySeeds(line.positional[0],
-                     {{options.pool, options.nearby, {options.images}}, options.strict, options.json}, console);
+                     {{options.pool, options.nearby}, {options.images}, options.strict, options.json}, console);
 }
 
 ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& console) {

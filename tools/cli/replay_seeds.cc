@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -12,11 +13,10 @@
 #include "tools/base/interrupt.h"
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
-#include "tools/cli/replay_judge.h"
-#include "tools/cli/saved_test.h"
+#include "tools/cli/replay_search.h"
 #include "tools/cli/stored_run.h"
 #include "tools/explain/command_hints.h"
-#include "tools/explain/replay_judgement.h"
+#include "tools/explain/digest_comparison.h"
 #include "tools/explain/variant_text.h"
 #include "tools/run/worker_pool.h"
 #include "tools/store/seed_directory.h"
@@ -32,10 +32,9 @@ struct SeedOutcome {
   ExitStatus status = ExitStatus::kUsage;  // of the replay itself, until Conclude compares the result with `expect`
   Reproduction reproduction = Reproduction::kIncomparable;
   std::string text;
-  ReplayOutcome replay = ReplayOutcome::kDecided;
-  RunSummary result = {};
+  ScenarioRun run = {};
+  bool has_edits = false;
 
-  bool fixed = false;     // another program than the recorded one is valid where that was not
   bool outdated = false;  // it does not fail as expected, and need not, since gyre's rules have changed
   bool is_weak = false;
   Json judged = Json::ObjectOf({{"variants", Json()}});
@@ -51,15 +50,15 @@ std::string ChangedNames(const std::vector<std::string>& changed) {
   return text;
 }
 
-std::string JudgementInWords(const ReplayJudgement& judgement) {
-  switch (judgement.reproduction) {
+std::string DigestsInWords(const DigestComparison& digests) {
+  switch (digests.reproduction) {
     case Reproduction::kReproduced:
       return "reproduced";
     case Reproduction::kOtherCalls:
       return "reproduced, with different system calls";
     case Reproduction::kChanged:
       return Concat("digests not compared, changed: ",
-                    judgement.changed.empty() ? "the program" : ChangedNames(judgement.changed));
+                    digests.changed.empty() ? "the program" : ChangedNames(digests.changed));
     case Reproduction::kOtherRules:
       return "digests not compared, gyre's rules have changed";
     case Reproduction::kNotReproduced:
@@ -70,39 +69,17 @@ std::string JudgementInWords(const ReplayJudgement& judgement) {
   return "";
 }
 
-struct OpenedSeed {
-  Recorded recorded;
-  RunConfig config;
-  std::vector<std::string> notes;
-};
-
-absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay& stack) {
-  absl::StatusOr<Recorded> recorded = IsSeedFile(path) ? ReadRecorded(path) : ReadSeedFile(path).status();
-  if (!recorded.ok()) return recorded.status();
-  std::vector<std::string> notes;
-  absl::StatusOr<RunConfig> config = CurrentRunOf(*recorded, stack, false, &notes);
-  if (!config.ok()) return config.status();
-  for (const Program* program : ProgramsOf(*config)) {
-    if (Exists(program->bin)) continue;
-    return absl::NotFoundError(Concat("its program, ", EscapeForTerminal(program->bin), ", does not exist"));
-  }
-  return OpenedSeed{*std::move(recorded), *std::move(config), std::move(notes)};
-}
-
 SeedOutcome Replayed(const std::string& path, int core, const ReplaySeedsOptions& given) {
-  const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, given.judge.stack);
+  const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, given.stack);
   if (!seed.ok()) return {.text = std::string(seed.status().message())};
   StoredRunOptions options;
   options.surroundings.core = core;
   options.surroundings.command = Concat(ProgramName(), " replay ", ShellWord(path));
   const absl::StatusOr<StoredRun> run = RunAndWrite(seed->config, options);
   if (!run.ok()) return {.text = std::string(run.status().message())};
-  const ReplayJudgement judgement = JudgeReplay(seed->recorded.record, "", run->record, "", false);
-  const bool differs = judgement.reproduction == Reproduction::kNotReproduced ||
-                       (judgement.reproduction == Reproduction::kOtherCalls && given.strict);
-  SeedOutcome outcome{differs ? ExitStatus::kNotReproduced : ExitStatus::kValid, judgement.reproduction,
-                      JudgementInWords(judgement), OutcomeOfReplay(seed->recorded, *run, judgement),
-                      run->record.result};
+  const DigestComparison digests = CompareDigests(seed->recorded.record, "", run->record, "", false);
+  SeedOutcome outcome{digests.IsReproduced(given.strict) ? ExitStatus::kValid : ExitStatus::kNotReproduced, digests.reproduction,
+                      DigestsInWords(digests), ScenarioRunOf(seed->recorded, run->record, run->result, digests.has_changed()), digests.has_edits};
   for (const std::string& note : seed->notes) outcome.text += Concat(". ", note);
   return outcome;
 }
@@ -111,54 +88,59 @@ std::string Send(const SeedOutcome& outcome) {
   return Json::ObjectOf({{"status", static_cast<int>(outcome.status)},
                          {"reproduction", static_cast<int>(outcome.reproduction)},
                          {"text", outcome.text},
-                         {"replay", static_cast<int>(outcome.replay)},
-                         {"result", ToJson(outcome.result)}})
+                         {"end", static_cast<int>(outcome.run.end)},
+{"did_less", outcome.run.did_less},
+{"has_edits", outcome.has_edits},
+{"in_recovery", outcome.run.summary.in_recovery},
+{"failed_tests", ToJson(outcome.run.summary.failed_tests)},
+{"result", ToJson(outcome.run.summary)}})
       .Dump();
 }
 
 SeedOutcome Receive(const std::string& line) {
   const absl::StatusOr<Json> json = ParseJson(line);
   if (!json.ok()) return {.status = ExitStatus::kBug, .text = "ended by a bug in gyre; see the message above"};
+  ScenarioRun run = {*SummaryFromJson(*json->Find("result")), static_cast<ScenarioRun::End>(json->Find("end")->AsInt()), json->Find("did_less")->AsBool()};
+  run.summary.in_recovery = json->Find("in_recovery")->AsBool();
+  run.summary.failed_tests = FailedTestsFromJson(*json->Find("failed_tests"));
   return {static_cast<ExitStatus>(json->Find("status")->AsInt()),
-          static_cast<Reproduction>(json->Find("reproduction")->AsInt()), json->Find("text")->AsString(),
-          static_cast<ReplayOutcome>(json->Find("replay")->AsInt()), *SummaryFromJson(*json->Find("result"))};
+          static_cast<Reproduction>(json->Find("reproduction")->AsInt()), json->Find("text")->AsString(), run, json->Find("has_edits")->AsBool()};
 }
 
 // Returns the lines about the judge's runs.
-std::string JudgeSeed(const OpenedSeed& seed, ReplayJudge* judge, SeedOutcome* outcome) {
-  const ReplayVerdict verdict = judge->Judge(seed.recorded, seed.config, outcome->result, outcome->replay);
-  RunSummary& result = outcome->result =
-      verdict.Applied(verdict.deciding ? verdict.deciding->summary : outcome->result);
+std::string ApplyVerdict(const OpenedSeed& seed, const ReplayVerdict& verdict, SeedOutcome* outcome) {
+  RunSummary& result = outcome->run.summary;
+  result = verdict.Applied(verdict.deciding ? verdict.deciding->summary : result);
   const VariantSearch search = verdict.search.value_or(VariantSearch());
   if (const auto& failed = search.same.has_value() ? search.same : search.different)
     result.store = StoreVariant(failed->config);
-  verdict.AddTo(seed.recorded, seed.config, result.store, &outcome->judged);
-  if (!verdict.search.has_value()) return "";
-  const bool passes = verdict.answer == ReplayAnswer::kPasses;
+  AddToJson(verdict, seed.recorded, seed.config, result.store, &outcome->judged);
+  if (!seed.recorded.failure.has_value()) return "";
+  const bool passes = verdict.search && verdict.answer == ReplayAnswer::kPasses;
   outcome->is_weak = passes && !search.doubt.empty();
-  return verdict.Text(*seed.recorded.failure, seed.config, result.store) +
-         (passes ? UnpausedWarning(result.unpaused) : "");
+  return Concat(DescribeOtherFailure(*seed.recorded.failure, result), DescribeVerdict(verdict, *seed.recorded.failure, seed.config, result.store),
+         passes ? UnpausedWarning(result.unpaused) : "");
 }
 
 // Runs the variants that the replay calls for, and compares the result with the file's expectation.
-void Conclude(const std::string& path, const ReplaySeedsOptions& options, ReplayJudge* judge, SeedOutcome* outcome) {
+void Conclude(const std::string& path, const ReplaySeedsOptions& options, const Console& console, SeedOutcome* outcome) {
   if (outcome->status == ExitStatus::kUsage || outcome->status == ExitStatus::kBug) return;
-  const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, options.judge.stack);
+  const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, options.stack);
   if (!seed.ok()) {
     *outcome = {.text = std::string(seed.status().message())};
     return;
   }
-  std::string lines = JudgeSeed(*seed, judge, outcome);
   const Recorded& recorded = seed->recorded;
-  if (recorded.failure.has_value()) lines.insert(0, DescribeOtherFailure(*recorded.failure, outcome->result));
-  const SeedExpectation got = ExpectationOf(outcome->result);
-  const bool as_expected = got == *recorded.expect;
-  outcome->fixed = LooksFixed(outcome->reproduction, *recorded.expect, got);
-  outcome->outdated = !as_expected && !MustHold(*recorded.expect, recorded.record);
-  if (!as_expected && !outcome->outdated) outcome->status = Worst(outcome->status, ExitStatus::kDisagrees);
+  const ReplayVerdict verdict = JudgeInCheckout(recorded, seed->config, outcome->run, options.search, options.stack, console);
+  std::string lines = ApplyVerdict(*seed, verdict, outcome);
+  if (outcome->has_edits) lines += AdviceToRecordFix(verdict, recorded, path);
+  const RunSummary& result = outcome->run.summary;
+  const bool as_expected = IsAsExpected(recorded, verdict.answer, result);
+  outcome->status = StatusOfReplay(ReplayMode::kDirectory, recorded, verdict.answer, result, outcome->status == ExitStatus::kValid);
+  outcome->outdated = !as_expected && outcome->status == ExitStatus::kValid;
   const std::string other =
       Concat(outcome->outdated ? ", formerly " : ", NOT AS EXPECTED: should be ", ToString(*recorded.expect));
-  outcome->text = Concat(ToString(got), as_expected ? ", as expected" : other, "; ", outcome->text);
+  outcome->text = Concat(ToString(ExpectationOf(result)), as_expected ? ", as expected" : other, "; ", outcome->text);
   for (const absl::string_view line : absl::StrSplit(lines, '\n', absl::SkipEmpty())) {
     outcome->text += Concat("\n  ", ToStd(line));
   }
@@ -166,7 +148,7 @@ void Conclude(const std::string& path, const ReplaySeedsOptions& options, Replay
 
 Json ToJson(const std::string& path, const SeedOutcome& outcome) {
   const bool has_run = outcome.status != ExitStatus::kUsage && outcome.status != ExitStatus::kBug;
-  Json json = has_run ? ToJson(outcome.result) : Json::ObjectOf({{"error", outcome.text}});
+  Json json = has_run ? ToJson(outcome.run.summary) : Json::ObjectOf({{"error", outcome.text}});
   json.Set("file", path);
   json.Set("status", static_cast<int>(outcome.status));
   for (const auto& [name, value] : outcome.judged.AsObject()) json.Set(name, value);
@@ -198,9 +180,6 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
   }
   std::string text =
       Concat("\n", Counted(outcomes.size(), "seed"), ": ", absl::StrJoin(parts, ", "), "\n");
-  if (std::any_of(outcomes.begin(), outcomes.end(), [](const auto& each) { return each.second.fixed; })) {
-    text += kFixedSeedHint;
-  }
   if (std::any_of(outcomes.begin(), outcomes.end(), [](const auto& each) { return each.second.outdated; })) {
     text += "An outdated seed may pass even though the bug is still there. Find a new failing seed with `gyre sweep`, "
             "and save it with `gyre save DIR FILE --update`.\n";
@@ -208,27 +187,42 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
   return text;
 }
 
+void CountFixedFiles(const std::vector<std::string>& paths, VariantSearchOptions* options) {
+  std::set<std::pair<std::string, Words>> tests;
+  options->fixed_files = 0;
+  for (const std::string& path : paths) {
+    const absl::StatusOr<SeedFile> seed = ReadSeedFile(path);
+    if (!seed.ok() || !seed->failure || !seed->failure->fixed) continue;
+    ++options->fixed_files;
+    const FoundBy& by = seed->record.config.found_by;
+    tests.emplace(Concat(by.test, by.without_faults ? " without faults" : ""), by.words);
+  }
+  options->fixed_tests = std::max<size_t>(tests.size(), 1);
+}
+
 }  // namespace
 
-ExitStatus ReplaySeeds(const std::string& directory, const ReplaySeedsOptions& options, const Console& console) {
+ExitStatus ReplaySeeds(const std::string& directory, ReplaySeedsOptions options, const Console& console) {
   const absl::StatusOr<std::vector<std::string>> paths = SeedFilesIn(directory);
   absl::Status status = paths.status();
   if (!status.ok()) {
     console.Complain(status);
     return ExitStatus::kUsage;
   }
-  WorkerPool pool(options.judge.pool.count(),
+  WorkerPool pool(options.search.pool.count(),
                   [&](uint64_t i, int core) { return Send(Replayed((*paths)[i], core, options)); });
   std::map<size_t, SeedOutcome> replayed;
   std::map<size_t, SeedOutcome> outcomes;
   Json::Array files;
-  ReplayJudge judge(options.judge, &console);
+  FreshSeeds fresh_seeds;
+  options.search.fresh_seeds = &fresh_seeds;
+  CountFixedFiles(*paths, &options.search);
   size_t started = 0;
   while (status.ok() && !Interrupted() && outcomes.size() < paths->size()) {
     const size_t next = outcomes.size();
     // Variants use all jobs, so they wait until the pool is idle.
-    if (replayed.contains(next) && (pool.idle() || !judge.Searches(replayed[next].result, replayed[next].replay))) {
-      Conclude((*paths)[next], options, &judge, &replayed[next]);
+    if (replayed.contains(next) && (pool.idle() || !NeedsSearch(replayed[next].run, false))) {
+      Conclude((*paths)[next], options, console, &replayed[next]);
       if (Interrupted()) break;
       files.push_back(ToJson((*paths)[next], outcomes[next] = replayed[next]));
       console.PrintLines(Concat(EscapeForTerminal((*paths)[next]), "  ", outcomes[next].text, "\n"));

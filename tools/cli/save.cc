@@ -1,6 +1,7 @@
 // `gyre save`: a stored run becomes a seed file.
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 
@@ -10,8 +11,10 @@
 #include "sim/base/input_watch.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
+#include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/needed_inputs.h"
+#include "tools/cli/record_fix.h"
 #include "tools/cli/scenario.h"
 #include "tools/cli/shareable_seed.h"
 #include "tools/explain/variant_text.h"
@@ -28,7 +31,8 @@ struct SaveOptions {
   std::string story = Option(&story, "", {.name = "story",
                                           .takes = "TEXT",
                                           .help = "Description to save with the run"});
-  bool update = Option(&update, false, {.name = "update", .help = "Replace the run in FILE, which must exist"});
+  bool update = Option(&update, false, {.name = "update", .help = "Replace the run in FILE, or record its fix"});
+  std::string rename = Option(&rename, "", {.name = "rename", .takes = "OLD=NEW", .help = "With --update: the test has a new name"});
   bool regression = Option(&regression, false, {.name = "regression",
                                                 .help = "Expect a valid run, as after a fix"});
   uint64_t nearby = Option(&nearby, 48, {.name = "nearby",
@@ -38,12 +42,10 @@ struct SaveOptions {
   JobOptions pool;
 };
 
-// Replaces a failing run by its scenario, and returns a note on that. The run stays as it is after an error.
-absl::StatusOr<std::string> UseScenario(const SaveOptions& options, const std::string& path, const Console& console,
-                                        SeedFile* seed) {
-  const RunRecord& record = seed->record;
-  if (record.result.valid != Validity::kInvalid || record.result.reason != ToString(EndReason::kCompleted)) return "";
-  if (record.config.allow_network) return "";
+// Returns nullopt for a run that is saved as it is.
+absl::StatusOr<std::optional<Scenario>> ScenarioOf(const RunRecord& record, const SaveOptions& options, const std::string& path, const Console& console) {
+  const bool has_failed = record.result.valid == Validity::kInvalid && record.result.reason == ToString(EndReason::kCompleted);
+  if (!has_failed || record.config.allow_network) return std::nullopt;
   absl::StatusOr<RunConfig> config = WithSecrets(record.config);
   if (!config.ok()) return config.status();
   HideSeedDirectory(path, &*config);
@@ -52,11 +54,7 @@ absl::StatusOr<std::string> UseScenario(const SaveOptions& options, const std::s
     return absl::AbortedError("The failure does not occur here now. Save it before you fix the bug.");
   }
   if (!scenario.ok()) return scenario.status();
-  seed->record = std::move(scenario->record);
-  seed->failure = std::move(scenario->failure);
-  return Concat(
-      DescribeCalibration(*seed->failure),
-      scenario->can_pass ? "" : "This scenario checks no operation, so only fresh seeds can confirm a fix.\n");
+  return *std::move(scenario);
 }
 
 absl::Status WriteSeedFile(const SeedFile& seed, const std::string& path, bool may_replace) {
@@ -92,49 +90,94 @@ absl::StatusOr<SeedFile> ReadTarget(const std::string& path, const SaveOptions& 
       Concat(EscapeForTerminal(path), " already exists: choose another name, or replace its run with --update."));
 }
 
-ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
-  const SaveOptions& options = line.options;
-  const std::string& path = line.positional.back();
-  if (line.positional.size() == 1 && !options.update) return Refuse(absl::InvalidArgumentError(kQuestion), console);
-  absl::StatusOr<SeedFile> seed = ReadSource(line.positional[0]);
+// Makes the seed shareable, and writes it. Returns the lines about the private variables that it keeps.
+absl::StatusOr<std::string> WriteShared(const std::string& path, bool may_replace, const Console& console, SeedFile* seed) {
+  StatusLine progress(console);
+  std::string notes;
+  progress.Show("Removing private values");
+  const absl::StatusOr<std::vector<std::string>> needed = MakeShareable(seed, console, &notes);
+  if (Interrupted()) return absl::CancelledError("");
+  if (!needed.ok()) return needed.status();
+  if (seed->story.empty()) seed->story = seed->record.result.text;
+  if (absl::Status status = WriteSeedFile(*seed, path, may_replace); !status.ok()) return status;
+  return needed->empty() ? notes : Concat(notes, kNeededHeading, "  ", absl::StrJoin(*needed, "\n  "), "\n");
+}
+
+// The file exists before its variants are measured, so that Ctrl-C loses only the measurement. Returns lines to print.
+absl::StatusOr<std::string> WriteScenario(Scenario scenario, const SeedFile& source, const SaveOptions& options, const std::string& path, const Console& console) {
+  SeedFile seed = {scenario.record, source.expect, source.story, scenario.failure};
+  absl::StatusOr<std::string> notes = WriteShared(path, options.update, console, &seed);
+  if (!notes.ok() || options.nearby == 0) return notes;
+  if (CalibrateScenario(options.nearby, options.pool, console, &scenario)) {
+    seed = {scenario.record, source.expect, source.story, scenario.failure};
+    const absl::StatusOr<std::string> again = WriteShared(path, true, console, &seed);
+    return again.ok() ? *again + DescribeCalibration(scenario.failure) : *notes;
+  }
+  seed.failure->variants = scenario.failure.variants;
+  seed.failure->failing = scenario.failure.failing;
+  if (absl::Status status = WriteSeedFile(seed, path, true); !status.ok()) return status;
+  return *notes + DescribeCalibration(scenario.failure);
+}
+
+ExitStatus SaveRun(const std::string& place, const std::string& path, const SaveOptions& options, const Console& console) {
+  absl::StatusOr<SeedFile> seed = ReadSource(place);
   if (!seed.ok()) return Refuse(seed.status(), console);
   const absl::StatusOr<SeedFile> before = ReadTarget(path, options);
   if (!before.ok()) return Refuse(before.status(), console);
-  CatchInterrupts();
   std::error_code ignored;  // writing the file reports it
-  if (std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored)) RefreshListings();
-  const absl::StatusOr<std::string> scenario = UseScenario(options, path, console, &*seed);
+  std::optional<OwnListings> listings;
+  if (std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored)) listings.emplace();
+  const absl::StatusOr<std::optional<Scenario>> scenario = ScenarioOf(seed->record, options, path, console);
   if (options.update && !scenario.ok() && !Interrupted()) {
     console.Complain(Concat(EscapeForTerminal(path), " is unchanged. ", scenario.status().message()));
     return absl::IsAborted(scenario.status()) ? ExitStatus::kNotReproduced : ExitStatus::kUsage;
   }
-  const std::string measured =
-      scenario.value_or(Concat("The run is saved as it was. ", scenario.status().message(), "\n"));
   // After a fix, the same scenario passes. A later replay still looks for its failure.
   const bool has_same_scenario = seed->record.config.script == before->record.config.script &&
                                  seed->record.config.faults == before->record.config.faults;
   if (!seed->failure.has_value() && has_same_scenario) seed->failure = before->failure;
   if (options.update) seed->story = before->story;
   if (!options.story.empty()) seed->story = options.story;
-  const absl::StatusOr<std::vector<std::string>> needed = MakeShareable(&*seed, console);
-  if (Interrupted()) return ExitStatus::kInterrupted;
-  if (!needed.ok()) return Refuse(needed.status(), console);
-  if (!needed->empty()) console.PrintLines(Concat(kNeededHeading, "  ", absl::StrJoin(*needed, "\n  "), "\n"));
+  const bool has_scenario = scenario.ok() && scenario->has_value();
+  if (has_scenario && seed->expect == ExpectationOf(seed->record.result)) seed->expect = ExpectationOf((*scenario)->record.result);
   const bool had_failure = before->failure.has_value() || before->record.result.valid == Validity::kInvalid;
   const bool was_regression_test = options.update && had_failure && before->expect.valid == Validity::kValid;
   if (options.regression || was_regression_test) seed->expect = {Validity::kValid, ""};
+  const absl::StatusOr<std::string> notes = has_scenario ? WriteScenario(**scenario, *seed, options, path, console) : WriteShared(path, options.update, console, &*seed);
+  if (!notes.ok()) return Interrupted() ? ExitStatus::kInterrupted : Refuse(notes.status(), console);
   const bool awaits_fix = seed->expect.valid == Validity::kValid && seed->record.result.valid != Validity::kValid;
-  if (seed->story.empty()) seed->story = seed->record.result.text;
-  if (const absl::Status status = WriteSeedFile(*seed, path, options.update); !status.ok()) {
-    return Refuse(status, console);
-  }
   const bool changed = options.update && !(before->expect == seed->expect);
   const std::string expected = Concat(", expected ", ToString(seed->expect),
                                       changed ? Concat(", no longer ", ToString(before->expect)) : "", ". ");
-  console.Print(Concat(measured, "Saved as ", EscapeForTerminal(path),
+  console.Print(Concat(*notes, scenario.ok() ? "" : Concat("The run is saved as it was. ", scenario.status().message(), "\n"), "Saved as ", EscapeForTerminal(path),
                        awaits_fix ? ", a regression test that fails until you fix the bug.\n" : expected,
                        "Replay: ", ProgramName(), " replay ", ShellWord(path), "\n"));
   return ExitStatus::kValid;
+}
+
+// --update without another run. The file keeps a new name only if the update succeeds.
+ExitStatus UpdateFile(const CommandLine<SaveOptions>& line, const std::string& path, const Console& console) {
+  const SaveOptions& options = line.options;
+  if (const absl::Status read = ReadSeedFile(path).status(); !read.ok()) return Refuse(read, console);
+  const absl::StatusOr<std::string> text = ReadFile(path);
+  const absl::Status renamed = options.rename.empty() || !text.ok() ? text.status() : RenameTest(path, options.rename);
+  const auto nearby = std::ranges::count(line.given, "nearby") > 0 ? std::optional(options.nearby) : std::nullopt;
+  std::optional<ExitStatus> status = renamed.ok() ? RecordFix(path, options.story, {options.pool, nearby}, console) : Refuse(renamed, console);
+  if (!status.has_value()) status = SaveRun(path, path, options, console);
+  if (*status == ExitStatus::kValid || options.rename.empty() || !text.ok()) return *status;
+  const absl::Status restored = WriteFileAtomically(path, *text);
+  return restored.ok() ? *status : Refuse(restored, console);
+}
+
+ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
+  const std::string& path = line.positional.back();
+  const bool has_run = line.positional.size() > 1;
+  if (!line.options.rename.empty() && (has_run || !line.options.update)) {
+    return Refuse(absl::InvalidArgumentError("--rename changes a seed file: gyre save --update FILE --rename OLD=NEW"), console);
+  }
+  if (!has_run && !line.options.update) return Refuse(absl::InvalidArgumentError(kQuestion), console);
+  CatchInterrupts();
+  return has_run ? SaveRun(line.positional[0], path, line.options, console) : UpdateFile(line, path, console);
 }
 
 const Subcommand<SaveOptions> kSaveCommand(
@@ -146,7 +189,7 @@ const Subcommand<SaveOptions> kSaveCommand(
               "run fail, so that `gyre replay FILE` can tell a fix from a harmless edit. Paths in FILE are relative to "
               "FILE. It has only the environment variables that the run needs. With --update, the run replaces the one "
               "in an existing FILE, which keeps its description and stays a regression test. Without DIR, "
-              "--update runs FILE itself again, and converts an older file.",
+              "--update runs FILE itself again. If the bug is fixed, FILE records that, and later replays are cheap.",
      .example = "gyre save store/latest seeds/lost.json --story 'The leader ...'",
      .least = 1,
      .most = 2,

@@ -52,8 +52,8 @@ class TestShell {
     if (!line.ok() || by.test.empty()) return line;
     const absl::StatusOr<Words> whole = WordsOfNamedTest("sweep", *line, &line->notes);
     if (!whole.ok()) {
-      return absl::FailedPreconditionError(
-          Concat(whole.status().message(), " The seed file names that test in \"found-by\"."));
+      return absl::FailedPreconditionError(Concat(
+          whole.status().message(), " If the test has a new name, run `gyre save --update FILE --rename OLD=NEW`."));
     }
     return ParseCommandLine<SweepOptions>("sweep", by.without_faults ? WithoutFaultOptions(*whole) : *whole);
   }
@@ -206,7 +206,8 @@ RunConfig UnshrunkRunOf(RunConfig config, uint64_t seed) {
   return config;
 }
 
-absl::StatusOr<VariedRuns> ResolveRuns(const RunConfig& replay, const StackOfReplay& stack, TestShell* shell) {
+absl::StatusOr<CommandLine<SweepOptions>> ResolveRuns(const RunConfig& replay, const StackOfReplay& stack,
+                                                      TestShell* shell) {
   if (!replay.pack.empty() || stack.is_recorded) return absl::NotFoundError("");
   absl::StatusOr<CommandLine<SweepOptions>> line = shell->Resolve(replay);
   if (!line.ok()) return line.status();
@@ -215,11 +216,7 @@ absl::StatusOr<VariedRuns> ResolveRuns(const RunConfig& replay, const StackOfRep
   if (!current.ok()) return current.status();
   config = *std::move(current);
   config.seeds_per_start = replay.seeds_per_start;
-  if (!replay.is_varied) {
-    line->options.variation = {};
-    line->options.variation.fixed = true;
-  }
-  return VariedRuns::Of("sweep", *line);
+  return line;
 }
 
 }  // namespace
@@ -271,12 +268,19 @@ absl::StatusOr<OldVersion> VersionInCheckout(const std::string& checkout, const 
 
 std::vector<RunConfig> RunsOfTest(const RunConfig& replay, const StackOfReplay& stack, uint64_t count) {
   TestShell shell(replay.found_by.directory);
-  const absl::StatusOr<VariedRuns> varied = ResolveRuns(replay, stack, &shell);
+  absl::StatusOr<CommandLine<SweepOptions>> line = ResolveRuns(replay, stack, &shell);
+  const absl::StatusOr<VariedRuns> fresh = line.ok() ? VariedRuns::Of("sweep", *line) : line.status();
+  if (line.ok() && !replay.is_varied) {
+    line->options.variation = {};
+    line->options.variation.fixed = true;
+  }
+  const absl::StatusOr<VariedRuns> original = line.ok() ? VariedRuns::Of("sweep", *line) : line.status();
   std::vector<RunConfig> runs;
   for (uint64_t i = 0; i <= count; ++i) {
     // All files of a test get the same fresh seeds. Each is in another block, so none shares its start.
     const uint64_t seed =
         i == 0 ? replay.found_by.seed.value_or(replay.seed) : kFreshSeeds + i * replay.seeds_per_start;
+    const absl::StatusOr<VariedRuns>& varied = i == 0 ? original : fresh;
     RunConfig& run = runs.emplace_back(varied.ok() ? varied->At(seed) : UnshrunkRunOf(replay, seed));
     // The shrinker may have removed servers that these runs need.
     RunConfig source = replay;

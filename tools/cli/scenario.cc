@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <numeric>
 #include <utility>
 #include <vector>
@@ -27,7 +28,6 @@ constexpr size_t kMaxRivals = 2;
 
 struct RecordedScenario {
   Scenario scenario;
-  RunConfig config;
   RunConfig scripted;  // with the script of this run
   bool fails = false;
 };
@@ -42,7 +42,7 @@ absl::StatusOr<RecordedScenario> RecordScenario(const RunConfig& config, const F
   if (!run.ok()) return run.status();
   const RunSummary& result = run->record.result;
   RecordedScenario recorded = {
-      {run->record, {result.failure}}, config, WithRecordedScript(config, run->result), failure.IsIn(result)};
+      {run->record, {result.failure}, config}, WithRecordedScript(config, run->result), failure.IsIn(result)};
   cues.Finish(&recorded.scenario.failure);
   return recorded;
 }
@@ -59,36 +59,17 @@ absl::StatusOr<RecordedScenario> FindFailingVariant(const RunConfig& config, con
   return RecordScenario(runs.back().config, failure);
 }
 
-// A shrunk run is often at the edge of its failure. A variant with longer faults is as small, and may be far from it.
-void PreferSturdyRival(const std::vector<VariantRun>& failing, uint64_t variants, Trials* trials,
-                       RecordedScenario* best) {
-  const auto needed = [](const RecordedScenario& each) {
-    return each.scenario.failure.failing.empty() ? UINT64_MAX : PassesNeeded(each.scenario.failure);
+// `progress` is borrowed.
+std::unique_ptr<Trials> TrialsOfVariants(const Scenario& scenario, const JobOptions& pool, StatusLine* progress) {
+  const std::chrono::duration<double> budget(
+      std::max(kMinBudgetSeconds, kMinBudgetRuns * scenario.record.result.wall_seconds));
+  auto trials =
+      std::make_unique<Trials>(pool, Trials::Clock::now() + std::chrono::ceil<Trials::Clock::duration>(budget));
+  trials->progress = [=, own = trials.get()] {
+    progress->ShowOrLog(Concat("Measuring how often variants fail, for up to ", static_cast<int64_t>(budget.count()),
+                               " s: ", Counted(own->runs(), "run")));
   };
-  const auto pinned = [](const RunConfig& config) {
-    return std::ranges::count(config.overrides, kAnyKey, &Decision::key);
-  };
-  size_t rivals = 0;
-  for (const VariantRun& run : failing) {
-    if (needed(*best) <= kFewPasses || rivals == kMaxRivals || trials->stopped()) return;
-    // A variant that draws its decisions again is less readable.
-    if (pinned(run.config) < pinned(best->config) || HasNode(run.config, &NodeTraits::takes_aimed_pauses)) continue;
-    ++rivals;
-    absl::StatusOr<RecordedScenario> rival = RecordScenario(run.config, GateOf(best->scenario.failure));
-    if (!rival.ok() || !rival->fails) continue;
-    Calibrate(rival->config, variants, trials, &rival->scenario.failure);
-    // The best of several measurements is too high, so a rival must be clearly better.
-    if (!trials->stopped() && needed(*rival) < needed(*best) / 3 * 2) *best = *std::move(rival);
-  }
-}
-
-// The run without faults stands in for a fixed program.
-bool CanPass(RunConfig config, Trials* trials) {
-  if (!config.script.has_value() || std::ranges::count(config.script->main, OpType::kOk, &ScriptedOp::outcome) > 0)
-    return true;
-  config.faults.clear();
-  const absl::StatusOr<Trial> trial = trials->Required(config);
-  return !trial.ok() || trial->summary.valid != Validity::kUnknown;
+  return trials;
 }
 
 }  // namespace
@@ -106,18 +87,39 @@ absl::StatusOr<Scenario> MakeScenario(const RunConfig& config, const RunSummary&
     best = RecordScenario(scripted, GateOf(saved));
   }
   if (!best.ok()) return best.status();
-  const std::chrono::duration<double> budget(
-      std::max(kMinBudgetSeconds, kMinBudgetRuns * best->scenario.record.result.wall_seconds));
-  Trials trials(pool, Trials::Clock::now() + std::chrono::ceil<Trials::Clock::duration>(budget));
-  trials.progress = [&] {
-    progress.ShowOrLog(Concat("Measuring how often variants fail, for up to ", static_cast<int64_t>(budget.count()),
-                              " s: ", Counted(trials.runs(), "run")));
-  };
-  if (!best->fails) best = FindFailingVariant(scripted, saved, variants, &trials);
+  if (!best->fails)
+    best = FindFailingVariant(scripted, saved, variants, TrialsOfVariants(best->scenario, pool, &progress).get());
   if (!best.ok() || !best->fails) return best.ok() ? absl::AbortedError("") : best.status();
-  PreferSturdyRival(Calibrate(best->config, variants, &trials, &best->scenario.failure), variants, &trials, &*best);
-  best->scenario.can_pass = CanPass(best->config, &trials);
   return std::move(best->scenario);
+}
+
+bool CalibrateScenario(uint64_t variants, const JobOptions& pool, const Console& console, Scenario* scenario) {
+  StatusLine progress(console);
+  const std::unique_ptr<Trials> trials = TrialsOfVariants(*scenario, pool, &progress);
+  const auto needed = [](const Scenario& each) {
+    return each.failure.failing.empty() ? UINT64_MAX : PassesNeeded(each.failure);
+  };
+  const auto pinned = [](const RunConfig& config) {
+    return std::ranges::count(config.overrides, kAnyKey, &Decision::key);
+  };
+  size_t rivals = 0;
+  bool is_replaced = false;
+  // A shrunk run is often at the edge of its failure. A variant with longer faults is as small, and may be far from it.
+  for (const VariantRun& run : Calibrate(scenario->config, variants, trials.get(), &scenario->failure)) {
+    if (needed(*scenario) <= kFewPasses || rivals == kMaxRivals || trials->stopped()) break;
+    // A variant that draws its decisions again is less readable.
+    if (pinned(run.config) < pinned(scenario->config) || HasNode(run.config, &NodeTraits::takes_aimed_pauses)) continue;
+    if (run.summary.failure.subject != scenario->failure.identity.subject) continue;
+    ++rivals;
+    absl::StatusOr<RecordedScenario> rival = RecordScenario(run.config, GateOf(scenario->failure));
+    if (!rival.ok() || !rival->fails) continue;
+    Calibrate(run.config, variants, trials.get(), &rival->scenario.failure);
+    // The best of several measurements is too high, so a rival must be clearly better.
+    if (trials->stopped() || needed(rival->scenario) >= needed(*scenario) / 3 * 2) continue;
+    *scenario = std::move(rival->scenario);
+    is_replaced = true;
+  }
+  return is_replaced;
 }
 
 }  // namespace gyre

@@ -15,12 +15,16 @@ namespace gyre {
 struct Scenario {
   RunRecord record;  // of a run that has the failure
   SavedFailure failure;
-  bool can_pass = true;  // false: even without its faults, it gives the checkers nothing to check
+  RunConfig config;  // of `record`, with its secrets
 };
 
-// `config` is the run of `recorded`, with its secrets. Each measurement makes at most `variants` runs. The error is
-// "aborted" if neither the scenario nor a variant has the failure here.
+// `config` is the run of `recorded`, with its secrets. The error is "aborted" if neither the scenario nor one of that
+// many variants has the failure here.
 absl::StatusOr<Scenario> MakeScenario(const RunConfig& config, const RunSummary& recorded, uint64_t variants,
                                       const JobOptions& pool, const Console& console);
+
+// Measures how often variants fail, with at most `variants` runs for each measurement. Returns true if a variant that
+// fails more often has replaced the scenario.
+bool CalibrateScenario(uint64_t variants, const JobOptions& pool, const Console& console, Scenario* scenario);
 
 }  // namespace gyre

@@ -101,7 +101,7 @@ void KeepSharedText(const RunSummary* blanked, SeedFile* seed) {
 
 }  // namespace
 
-absl::StatusOr<std::vector<std::string>> MakeShareable(SeedFile* seed, const Console& console) {
+absl::StatusOr<std::vector<std::string>> MakeShareable(SeedFile* seed, const Console& console, std::string* notes) {
   RunRecord& record = seed->record;
   const absl::StatusOr<RunConfig> runnable = WithSecrets(record.config);
   RunConfig config = runnable.value_or(record.config);
@@ -144,8 +144,8 @@ absl::StatusOr<std::vector<std::string>> MakeShareable(SeedFile* seed, const Con
   const std::string file = needs_no_variable ? PrivateFileOf(found->run.record, files.Finish()) : "";
   const bool may_quote = needs_no_variable && file.empty();
   if (!file.empty() && seed->story.empty() && record.result.valid == Validity::kInvalid) {
-    console.Print(Concat("The seed file does not quote the failure, because the run read the uncommitted file ",
-                         ShellWord(file.substr(file.rfind('/') + 1)), ". --story adds a description.\n"));
+    *notes += Concat("The seed file does not quote the failure, because the run read the uncommitted file ",
+                     ShellWord(file.substr(file.rfind('/') + 1)), ". --story adds a description.\n");
   }
   KeepSharedText(may_quote ? &found->run.record.result : nullptr, seed);
   return needed;

@@ -12,6 +12,6 @@
 namespace gyre {
 
 // Returns the names of the private variables that stay, because the run needs them.
-absl::StatusOr<std::vector<std::string>> MakeShareable(SeedFile* seed, const Console& console);
+absl::StatusOr<std::vector<std::string>> MakeShareable(SeedFile* seed, const Console& console, std::string* notes);
 
 }  // namespace gyre

@@ -31,6 +31,66 @@ std::string SweepFor(RunConfig config) {
   return EscapeForTerminal(ShellCommand(config, "1-500"));
 }
 
+std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved) {
+  if (search.pauses.failing.has_value()) {
+    return Concat("Still fails, with a pause at ", EscapeForTerminal(search.pauses.place), ".");
+  }
+  if (search.same.has_value()) {
+    const std::string waits =
+        Concat(" Its clients wait ", ToString(search.wait), " longer, because a saved operation came too early.");
+    return Concat("Still fails, in ", search.same->name, ".",
+                  search.wait > Duration() && !search.has_original ? waits : "");
+  }
+  if (search.tried + search.pauses.runs == 0 && !search.has_original) return "No variant was tried.";
+  std::string text = Concat("The saved failure is not in ", Counted(search.tried, "variant"));
+  if (saved.variants > 0)
+    text += Concat(" (", saved.failing.size(), " of ", saved.variants, " failed before the change)");
+  if (search.pauses.runs > 0) text += Concat(", ", Counted(search.pauses.runs, "run"), " with moved pauses");
+  if (search.other_faults > 0) text += Concat(", ", Counted(search.other_faults, "run"), " with other faults");
+  if (search.fresh > 0) text += Concat(", ", Counted(search.fresh, "fresh seed"));
+  if (search.has_original) text += " or the run before shrinking";
+  if (!search.different.has_value()) return text + ".";
+  return Concat(text, ". But ", search.different->name,
+                " fails differently: ", EscapeForTerminal(NameOf(search.different->summary.failure)), ".");
+}
+
+std::string EvidenceOf(const VariantSearch& search, const RunConfig& config) {
+  if (!search.not_exercised.empty()) {
+    return Concat("NOT EXERCISED: ", EscapeForTerminal(search.not_exercised), ". So the bug may still be there.\n");
+  }
+  if (search.doubt.empty() && search.uses_proof)
+    return "The replay passes. The search was short, because the file records the fix.\n";
+  if (search.doubt.empty()) return "The replay passes: it exercised the saved failure, and no run failed.\n";
+  return Concat("This pass is weak evidence: ", EscapeForTerminal(search.doubt),
+                ".\nTo strengthen it, sweep: ", SweepFor(config), "\n");
+}
+
+Json SearchToJson(const VariantSearch& search, const SavedFailure& saved, const RunConfig& config,
+                  const std::string& store) {
+  const std::optional<VariantRun>& failed = search.same.has_value() ? search.same : search.different;
+  const bool is_weak = !search.same && (search.different || !search.doubt.empty() || !search.not_exercised.empty());
+  Json json = Json::ObjectOf({{"result", search.same ? "still-fails"
+                                         : failed    ? "fails-differently"
+                                                     : "no-failure"},
+                              {"evidence", search.same ? Json()
+                                           : is_weak   ? "weak"
+                                                       : "strong"},
+                              {"tried", search.tried},
+                              {"passed", search.passed},
+                              {"fresh_seeds", search.fresh},
+                              {"not_exercised", search.not_exercised.empty() ? Json() : Json(search.not_exercised)},
+                              {"moved_pauses", search.pauses.runs},
+                              {"other_faults", search.other_faults},
+                              {"uses_proof", search.uses_proof},
+                              {"failed_in", failed.has_value() && failed->number > 0 ? Json(failed->number) : Json()},
+                              {"store", store.empty() ? Json() : Json(store)},
+                              {"sweep", is_weak ? Json(SweepFor(config)) : Json()}});
+  json.Set("before", saved.variants == 0
+                         ? Json()
+                         : Json::ObjectOf({{"tried", saved.variants}, {"failed", saved.failing.size()}}));
+  return json;
+}
+
 }  // namespace
 
 std::string DescribeMissedPauses(const MissedPauses& missed) {
@@ -57,63 +117,34 @@ std::string DescribeOtherFailure(const SavedFailure& saved, const RunSummary& ru
                 NameOf(saved), ".\n");
 }
 
-std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved) {
-  if (search.pauses.failing.has_value()) {
-    return Concat("Still fails, with a pause at ", EscapeForTerminal(search.pauses.place), ".");
-  }
-  if (search.same.has_value()) {
-    const std::string waits =
-        Concat(" Its clients wait ", ToString(search.wait), " longer, because a saved operation came too early.");
-    return Concat("Still fails, in ", search.same->name, ".",
-                  search.wait > Duration() && !search.has_original ? waits : "");
-  }
-  if (search.tried + search.pauses.runs == 0 && !search.has_original) return "No variant was tried.";
-  std::string text = Concat("The saved failure is not in ", Counted(search.tried, "variant"));
-  if (saved.variants > 0)
-    text += Concat(" (", saved.failing.size(), " of ", saved.variants, " failed before the change)");
-  if (search.pauses.runs > 0) text += Concat(", ", Counted(search.pauses.runs, "run"), " with moved pauses");
-  if (search.fresh > 0) text += Concat(", ", Counted(search.fresh, "fresh seed"));
-  if (search.has_original) text += " or the run before shrinking";
-  if (!search.different.has_value()) return text + ".";
-  return Concat(text, ". But ", search.different->name,
-                " fails differently: ", EscapeForTerminal(NameOf(search.different->summary.failure)), ".");
-}
-
-std::string EvidenceOf(const VariantSearch& search, const RunConfig& config) {
-  if (!search.not_exercised.empty()) {
-    return Concat("NOT EXERCISED: ", EscapeForTerminal(search.not_exercised), ". So the bug may still be there.\n");
-  }
-  if (search.doubt.empty()) return "The replay passes: it exercised the saved failure, and no run failed.\n";
-  return Concat("This pass is weak evidence: ", EscapeForTerminal(search.doubt),
-                ".\nTo strengthen it, sweep: ", SweepFor(config), "\n");
-}
-
 std::string DescribeCalibration(const SavedFailure& saved) {
   if (saved.variants == 0) return "";
   return Concat(saved.failing.size(), " of ", Counted(saved.variants, "variant"), " fail too.\n");
 }
 
-Json ToJson(const VariantSearch& search, const SavedFailure& saved, const RunConfig& config, const std::string& store) {
-  const std::optional<VariantRun>& failed = search.same.has_value() ? search.same : search.different;
-  const bool is_weak = !search.same && (search.different || !search.doubt.empty() || !search.not_exercised.empty());
-  Json json = Json::ObjectOf({{"result", search.same ? "still-fails"
-                                         : failed    ? "fails-differently"
-                                                     : "no-failure"},
-                              {"evidence", search.same ? Json()
-                                           : is_weak   ? "weak"
-                                                       : "strong"},
-                              {"tried", search.tried},
-                              {"passed", search.passed},
-                              {"fresh_seeds", search.fresh},
-                              {"not_exercised", search.not_exercised.empty() ? Json() : Json(search.not_exercised)},
-                              {"moved_pauses", search.pauses.runs},
-                              {"failed_in", failed.has_value() && failed->number > 0 ? Json(failed->number) : Json()},
-                              {"store", store.empty() ? Json() : Json(store)},
-                              {"sweep", is_weak ? Json(SweepFor(config)) : Json()}});
-  json.Set("before", saved.variants == 0
-                         ? Json()
-                         : Json::ObjectOf({{"tried", saved.variants}, {"failed", saved.failing.size()}}));
-  return json;
+std::string DescribeVerdict(const ReplayVerdict& verdict, const SavedFailure& saved, const RunConfig& config,
+                            const std::string& store) {
+  if (!verdict.search.has_value()) return "";
+  std::string text = Concat(HeadlineOf(*verdict.search, saved), "\n");
+  if (!store.empty()) text += Concat("That run: ", ProgramName(), " explain ", ShellWord(store), "\n");
+  const bool has_reason = verdict.answer == ReplayAnswer::kNotExercised && !verdict.search->not_exercised.empty();
+  return verdict.answer == ReplayAnswer::kPasses || has_reason ? text + EvidenceOf(*verdict.search, config) : text;
+}
+
+std::string AdviceToRecordFix(const ReplayVerdict& verdict, const Recorded& recorded, const std::string& path) {
+  if (verdict.answer != ReplayAnswer::kPasses || !verdict.search || !recorded.expect || recorded.failure->fixed)
+    return "";
+  const std::string command = Concat(ProgramName(), " save --update ", EscapeForTerminal(ShellWord(path)), "\n");
+  if (recorded.expect->valid != Validity::kValid)
+    return Concat("If the bug is fixed, keep this file as a test: ", command);
+  return verdict.search->doubt.empty() ? Concat("To make later replays cheap, record the fix: ", command) : "";
+}
+
+void AddToJson(const ReplayVerdict& verdict, const Recorded& recorded, const RunConfig& config,
+               const std::string& store, Json* json) {
+  constexpr const char* kAnswers[] = {"still-fails", "fails-differently", "not-exercised", "passes"};
+  json->Set("answer", recorded.failure.has_value() ? Json(kAnswers[static_cast<size_t>(verdict.answer)]) : Json());
+  json->Set("variants", verdict.search ? SearchToJson(*verdict.search, *recorded.failure, config, store) : Json());
 }
 
 }  // namespace gyre

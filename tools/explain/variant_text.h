@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "tools/variants/variant_search.h"
+#include "tools/variants/judge.h"
 
 namespace gyre {
 
@@ -12,14 +12,18 @@ std::string DescribeMissedPauses(const MissedPauses& missed);
 // Empty if `run` is not invalid, or has the saved failure.
 std::string DescribeOtherFailure(const SavedFailure& saved, const RunSummary& run);
 
-// Text without a newline: "Still fails, in variant 3." or the counts of what was tried.
-std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved);
-// Lines on how far a search without a failure can be trusted, and on what would strengthen it. `config` is the replay.
-std::string EvidenceOf(const VariantSearch& search, const RunConfig& config);
+// Lines on what the search tried, and on how far a pass can be trusted. `config` is the replay. `store` has a failing
+// run that the report does not show, or is empty.
+std::string DescribeVerdict(const ReplayVerdict& verdict, const SavedFailure& saved, const RunConfig& config,
+                            const std::string& store);
+// The command that records the fix in the seed file, or an empty text if there is nothing to record.
+std::string AdviceToRecordFix(const ReplayVerdict& verdict, const Recorded& recorded, const std::string& path);
+
 // The line that `gyre save` prints about its calibration.
 std::string DescribeCalibration(const SavedFailure& saved);
 
-// `store` is the directory of the variant that fails, or empty.
-Json ToJson(const VariantSearch& search, const SavedFailure& saved, const RunConfig& config, const std::string& store);
+// Sets "answer" and "variants". `store` is the directory of the variant that fails, or empty.
+void AddToJson(const ReplayVerdict& verdict, const Recorded& recorded, const RunConfig& config,
+               const std::string& store, Json* json);
 
 }  // namespace gyre

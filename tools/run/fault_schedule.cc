@@ -142,6 +142,17 @@ void ScheduleFaults(RunConfig* config) {
   config->faults = Merged(UsesEpisodes(*config) ? std::vector<Fault>() : TimetableOf(*config), config->faults_by_hand);
 }
 
+std::vector<std::string> TargetsOfFault(const RunConfig& config, const std::string& nemesis) {
+  const std::map<std::string, NodeNameList> allowed = AllowedNodesOf(config);
+  NodeNameList targets;
+  for (const NodeNameList& group : GroupsOf(config, allowed)) {
+    for (const std::string& node : group) {
+      if (IsAmong(allowed.at(nemesis), node)) targets.push_back(node);
+    }
+  }
+  return targets;
+}
+
 std::vector<std::string> ScheduledFaultNames(const RunConfig& config) {
   const size_t count = ServerNames(config.nodes).size();
   if (!UsesEpisodes(config) && count > 1) return FaultNames(config.nemesis, count);

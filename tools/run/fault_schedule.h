@@ -32,6 +32,8 @@ bool HasSeveralServices(const RunConfig& config);
 // The faults that the schedule can inject, as Coverage names them.
 std::vector<std::string> ScheduledFaultNames(const RunConfig& config);
 
+// The nodes at which the schedule may aim that nemesis.
+std::vector<std::string> TargetsOfFault(const RunConfig& config, const std::string& nemesis);
 // nullopt unless config.awaits_episodes.
 std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config);
 

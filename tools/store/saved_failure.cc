@@ -20,9 +20,13 @@ static void ListFields(AimedMessage& of, auto visit) {
   visit("number", of.number), visit("decision", of.decision), visit("value", of.value);
 }
 
+static void ListFields(FixProof& of, auto visit) {
+  visit("variants", of.variants), visit("fresh_seeds", of.fresh_seeds), visit("weak", of.is_weak);
+}
+
 static void ListFields(SavedFailure& of, auto visit) {
   visit("variants", of.variants), visit("failing", of.failing);
-  visit("cues", of.cues), visit("messages", of.messages);
+  visit("cues", of.cues), visit("messages", of.messages), visit("fixed", of.fixed);
 }
 
 Json ToJson(const SavedFailure& failure) {

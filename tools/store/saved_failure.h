@@ -38,12 +38,20 @@ struct AimedMessage {
   int64_t value = 0;
 };
 
+// The search that confirmed a fix. Later replays only watch for the bug's return, which takes fewer runs.
+struct FixProof {
+  uint64_t variants = 0;
+  uint64_t fresh_seeds = 0;
+  bool is_weak = false;
+};
+
 struct SavedFailure {
   Failure identity;
   uint64_t variants = 0;               // that were run on the failing program, numbered from 1
   std::vector<uint64_t> failing = {};  // those that had the failure
   std::vector<Cue> cues = {};          // by time
   std::vector<AimedMessage> messages = {};
+  std::optional<FixProof> fixed = {};
 };
 
 Json ToJson(const SavedFailure& failure);

@@ -56,6 +56,13 @@ void AppendPretty(const Json& json, int depth, const std::string& indent, std::s
   *out += Concat("\n", indent, is_object ? "}" : "]");
 }
 
+std::string PrettySeed(const Json& json) {
+  std::string text;
+  // Deep enough for each fault and each override to have its own line.
+  AppendPretty(json, 3, "", &text);
+  return text + "\n";
+}
+
 // A config without the members that are at their defaults.
 Json WithoutDefaults(const Json& config) {
   const Json defaults = ConfigToJson(RunConfig());
@@ -149,10 +156,15 @@ std::string ToText(const SeedFile& seed, const std::string& path) {
     json.Set(name, name == "config" ? WithoutDefaults(value) : value);
   }
   json.Set("scenario", record.is_edited ? "edited" : ChecksumOfScenario(*json.Find("config")));
-  std::string text;
-  // Deep enough for each fault and each override to have its own line.
-  AppendPretty(json, 3, "", &text);
-  return text + "\n";
+  return PrettySeed(json);
+}
+
+absl::Status EditSeedFile(const std::string& path, absl::FunctionRef<void(Json*)> edit) {
+  const absl::StatusOr<std::string> text = ReadTextFile(path);
+  absl::StatusOr<Json> json = text.ok() ? ParseJson(*text) : text.status();
+  if (!json.ok()) return json.status();
+  edit(&*json);
+  return WriteFileAtomically(path, PrettySeed(*json));
 }
 
 absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "tools/store/run_record.h"
 #include "tools/store/saved_failure.h"
@@ -35,6 +36,9 @@ struct SeedFile {
 std::string ToText(const SeedFile& seed, const std::string& path);
 // Paths and the caller's variables (PATH, LD_LIBRARY_PATH) are filled in. Errors name the file.
 absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path);
+
+// Changes the stored JSON. Writing the result of ReadSeedFile would store this shell's environment variables.
+absl::Status EditSeedFile(const std::string& path, absl::FunctionRef<void(Json*)> edit);
 
 // A file and no directory: what is there is to be a seed file.
 bool IsSeedFile(const std::string& path);

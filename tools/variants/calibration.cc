@@ -110,7 +110,9 @@ std::vector<VariantRun> Calibrate(const RunConfig& config, uint64_t most, Trials
   if (most == 0) return failing;
   VariantMaker maker(&config, failure);
   while (failure->variants < most && failing.size() < kEnoughFailures && !trials->stopped()) {
-    std::vector<uint64_t> numbers(std::min(kRound, most - failure->variants));
+    // If the first variants all fail, the rest of the round cannot change PassesNeeded.
+    const uint64_t round = failure->variants == 0 ? kEnoughFailures : kRound - failure->variants % kRound;
+    std::vector<uint64_t> numbers(std::min(round, most - failure->variants));
     std::iota(numbers.begin(), numbers.end(), failure->variants + 1);
     std::vector<VariantRun> runs = RunVariants(maker, numbers, nullptr, trials);
     failure->variants += runs.size();

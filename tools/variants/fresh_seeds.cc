@@ -10,9 +10,6 @@ namespace {
 
 constexpr uint64_t kMinFreshSeeds = 8;
 constexpr uint64_t kMaxFreshSeeds = 300;
-constexpr size_t kRunsBeyondBudget = 5;  // the original run and four fresh seeds, however slow they are
-constexpr double kSecondsForMinSeeds = 120;
-constexpr double kSecondsForMoreSeeds = 20;
 
 }  // namespace
 
@@ -22,12 +19,14 @@ uint64_t FreshSeedsNeeded(const FoundBy& found_by, uint64_t factor) {
   return std::clamp(factor * searched, kMinFreshSeeds, kMaxFreshSeeds);
 }
 
-std::vector<VariantRun> FreshSeeds::Run(const std::vector<RunConfig>& configs, const Failure& saved, bool has_budget,
+std::vector<VariantRun> FreshSeeds::Run(const std::vector<RunConfig>& configs, const Failure& saved, Budget budget,
                                         Trials* trials) {
   std::vector<std::string> keys;
   std::vector<size_t> open;
   for (const RunConfig& config : configs) {
-    keys.push_back(DigestOf(ConfigToJson(config).Dump()).Hex());
+    RunConfig plain = config;
+    plain.found_by = {};
+    keys.push_back(DigestOf(ConfigToJson(plain).Dump()).Hex());
     if (!known_.contains(keys.back())) open.push_back(keys.size() - 1);
   }
   std::vector<VariantRun> runs;
@@ -37,11 +36,12 @@ std::vector<VariantRun> FreshSeeds::Run(const std::vector<RunConfig>& configs, c
     while (!is_done && runs.size() < keys.size() && known_.contains(keys[runs.size()])) {
       const RunSummary& run = runs.emplace_back(known_.at(keys[runs.size()])).summary;
       seconds += run.wall_seconds;
-      const double budget = runs.size() > kMinFreshSeeds ? kSecondsForMoreSeeds : kSecondsForMinSeeds;
-      is_done = MatchOf(saved, run, true) != FailureMatch::kOther ||
-                (has_budget && runs.size() >= kRunsBeyondBudget && seconds > budget);
+      const double limit = runs.size() > kMinFreshSeeds ? budget.seconds : budget.first_seconds;
+      is_done =
+          MatchOf(saved, run, true) != FailureMatch::kOther || (runs.size() >= budget.min_runs && seconds > limit);
     }
-    return is_done;
+    return is_done ||
+           (runs.size() >= budget.min_runs && runs.size() < keys.size() && too_slow_.contains(keys[runs.size()]));
   };
   TrialRequest request = {.describe = trials->describe};
   request.run = [](size_t, const RunConfig& config, const RunSurroundings& surroundings, Json* report) {
@@ -57,6 +57,7 @@ std::vector<VariantRun> FreshSeeds::Run(const std::vector<RunConfig>& configs, c
                              .successes = trial.report};
     return extend();
   });
+  if (!is_done && runs.size() < keys.size()) too_slow_.insert(keys[runs.size()]);
   return runs;
 }
 

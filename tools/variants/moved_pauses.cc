@@ -49,9 +49,14 @@ void AddTexts(const RunConfig& config, const std::vector<SavedPause*>& pauses) {
 
 class PauseMover {
  public:
-  PauseMover(const RunRecord& recorded, const RunConfig& config, const FailureGate& failure, Trials* trials,
-             PauseSearch* result)
-      : recorded_(recorded), config_(config), failure_(failure), trials_(*trials), result_(*result) {
+  PauseMover(const RunRecord& recorded, const RunConfig& config, const FailureGate& failure, size_t max_runs,
+             Trials* trials, PauseSearch* result)
+      : recorded_(recorded),
+        config_(config),
+        failure_(failure),
+        max_runs_(max_runs),
+        trials_(*trials),
+        result_(*result) {
     for (const SavedPause& pause : recorded.pauses) hits_ = std::max(hits_, 2 * static_cast<int64_t>(pause.visit));
   }
 
@@ -96,13 +101,16 @@ class PauseMover {
 
   void Try(const std::vector<RunConfig>& configs) {
     const uint64_t before = trials_.runs();
-    const auto found = trials_.FirstWith(failure_, configs.size(), [&](size_t i) { return configs[i]; });
-    result_.runs += found.has_value()   ? found->number + 1
-                    : trials_.stopped() ? trials_.runs() - before
-                                        : configs.size();
-    if (!found.has_value()) return;
-    result_.failing = configs[found->number];
-    result_.summary = found->trial.summary;
+    const size_t count = std::min(configs.size(), max_runs_);
+    const auto fails = [&](const Trial& trial) {
+      const std::vector<std::string>& tolerated = trial.summary.failed_tests.tolerated;
+      result_.tolerated.insert(result_.tolerated.end(), tolerated.begin(), tolerated.end());
+      if (failure_.IsIn(trial.summary)) result_.summary = trial.summary;
+      return failure_.IsIn(trial.summary);
+    };
+    const std::optional<size_t> found = trials_.First(count, [&](size_t i) { return configs[i]; }, fails);
+    result_.runs += found.has_value() ? *found + 1 : trials_.stopped() ? trials_.runs() - before : count;
+    if (found.has_value()) result_.failing = configs[*found];
   }
 
   // Runs without pauses, and lists the visits to the files of the saved pauses.
@@ -175,6 +183,7 @@ class PauseMover {
   const RunRecord& recorded_;
   const RunConfig& config_;
   const FailureGate& failure_;
+  const size_t max_runs_;
   Trials& trials_;
   PauseSearch& result_;
   int64_t hits_ = kMinHits;
@@ -215,13 +224,13 @@ MissedPauses PausesMissedBy(const RunRecord& recorded, const RunRecord& replayed
 }
 
 PauseSearch SearchMovedPauses(const RunRecord& recorded, const RunConfig& config, const FailureGate& failure,
-                              Trials* trials) {
+                              size_t max_runs, Trials* trials) {
   PauseSearch result;
   const auto is_wildcard = [](const Decision& each) { return each.kind == kPauseKind && each.key == kAnyKey; };
   const bool has_none = std::ranges::any_of(config.overrides, is_wildcard) &&
                         std::ranges::count(config.overrides, kPauseKind, &Decision::kind) == 1;
   if (!HasPauses(config) || has_none) return result;
-  PauseMover mover(recorded, config, failure, trials, &result);
+  PauseMover mover(recorded, config, failure, max_runs, trials, &result);
   if (!recorded.pauses.empty()) mover.TryMovedPauses();
   if (recorded.pauses.empty() && HasNode(config, &NodeTraits::takes_aimed_pauses)) mover.TryLikelyPauses();
   return result;

@@ -37,9 +37,10 @@ struct PauseSearch {
   std::optional<RunConfig> failing;
   RunSummary summary;                    // of `failing`
   std::string place = "a nearby place";  // of the pause of `failing`
+  std::vector<std::string> tolerated;    // as in TestList, of all runs
 };
 // Makes no run unless pauses decide the failure of `recorded`. `config` is its replay.
 PauseSearch SearchMovedPauses(const RunRecord& recorded, const RunConfig& config, const FailureGate& failure,
-                              Trials* trials);
+                              size_t max_runs, Trials* trials);
 
 }  // namespace gyre

@@ -15,6 +15,7 @@
 #include "tools/run/run_script.h"
 #include "tools/search/changes.h"
 #include "tools/search/listing_run.h"
+#include "tools/variants/fault_kinds.h"
 #include "tools/variants/waits.h"
 #include "tools/variants/witness.h"
 
@@ -23,14 +24,21 @@ namespace {
 
 constexpr char kOriginalRun[] = "the run before shrinking";
 
+// Seconds of runs for all files with a FixProof.
+constexpr double kWatchedVariantSeconds = 5;
+constexpr double kWatchedSeedSeconds = 3;
+
+Trials::Clock::time_point InSeconds(double seconds) {
+  return Trials::Clock::now() + std::chrono::ceil<Trials::Clock::duration>(std::chrono::duration<double>(seconds));
+}
+
 // The deadline only guards against variants that hang, and against a hundred runs of a slow system.
-Trials::Clock::time_point DeadlineOf(uint64_t count, const VariantSearchOptions& options) {
+Trials::Clock::time_point DeadlineOf(uint64_t count, const RunSummary& replay, const VariantSearchOptions& options) {
   constexpr double kMinSecondsPerRun = 3;
   constexpr double kDefaultSeconds = 120;
-  const double each = std::max(kMinSecondsPerRun, 4 * options.wall_seconds);
+  const double each = std::max(kMinSecondsPerRun, 4 * replay.wall_seconds);
   const double all = static_cast<double>(count + 1) * each;
-  const double seconds = options.count.has_value() ? all : std::min(all, std::max(kDefaultSeconds, 10 * each));
-  return Trials::Clock::now() + std::chrono::ceil<Trials::Clock::duration>(std::chrono::duration<double>(seconds));
+  return InSeconds(options.count.has_value() ? all : std::min(all, std::max(kDefaultSeconds, 10 * each)));
 }
 
 // A stored run or an older seed file has no script. Another seed would then change the operations.
@@ -63,26 +71,38 @@ bool IsRepeatable(const VariantRun& run, Trials* trials) {
   return !run.was_followed || trials->First(1, [&](size_t) { return run.config; }, fails).has_value();
 }
 
-// A suite has other flaky tests, and a scenario of a few operations says nothing about availability.
+// A suite has other flaky tests, and a scenario of a few operations says nothing about availability. The recovery
+// check draws new operations, which meet the other bugs of a program.
 bool IsDecisive(const VariantRun& different) {
   const std::string& anomaly = different.summary.failure.anomaly;
-  return !HasUsersTest(different.config) && anomaly != "availability" && anomaly != kNoRecovery &&
-         anomaly != ToString(EndReason::kSetupFailed);
+  return !HasUsersTest(different.config) && !different.summary.in_recovery && anomaly != "availability" &&
+         anomaly != kNoRecovery && anomaly != ToString(EndReason::kSetupFailed);
+}
+
+// Applies what a passing run says about failures that its runner tolerates (TestList::tolerated).
+void CheckTolerated(const Failure& saved, const std::vector<std::string>& tolerated, VariantSearch* search) {
+  if (saved.test.empty()) return;
+  if (TestList{tolerated}.HasRun(saved.listed_test.empty() ? saved.test : saved.listed_test)) {
+    search->not_exercised = Concat("the test ", saved.test, " failed, but it is expected to fail or passed on a rerun");
+  } else if (std::ranges::count(tolerated, "") > 0) {
+    search->doubt = "a test passed only on a rerun, and the runner does not name it";
+  }
 }
 
 class FailureSearch {
  public:
   // All are borrowed.
-  FailureSearch(const RunConfig* config, const SavedFailure* saved, const VariantSearchOptions* options,
-                VariantSearch* search)
-      : config_(*config), saved_(*saved), options_(*options), search_(*search) {}
+  FailureSearch(const RunConfig* config, const SavedFailure* saved, const RunSummary* replay,
+                const VariantSearchOptions* options, VariantSearch* search)
+      : config_(*config), saved_(*saved), replay_(*replay), options_(*options), search_(*search) {}
 
   void Run() {
     const std::unique_ptr<Trials> trials = MakeTrials(2 * count_);
     const bool follows = !saved_.cues.empty() || !saved_.messages.empty();
-    if (follows || is_command_) plain_ = RunVariantZero(trials.get());
+    if ((follows || is_command_) && !search_.uses_proof) plain_ = RunVariantZero(trials.get());
     RunRound(plain_, trials.get());
-    if (has_missed_ && !is_decided() && !is_cut_short_) RunWithWaits();
+    if (has_missed_ && !search_.uses_proof && !is_decided() && !is_cut_short_) RunWithWaits();
+    if (!is_decided() && !is_command_ && !search_.uses_proof && !options_.is_for_bisect) RunOtherFaults();
     if (!is_decided() && !is_command_) RunFreshSeeds();
     if (is_decided() || Interrupted()) return;
     search_.not_exercised = WhyNotExercised();
@@ -90,9 +110,17 @@ class FailureSearch {
   }
 
  private:
-  bool is_decided() const { return search_.same || search_.is_in_saved_test; }
+  bool is_decided() const { return search_.same || search_.is_in_saved_test || !search_.not_exercised.empty(); }
 
-  std::unique_ptr<Trials> MakeTrials(uint64_t runs) { return MakeTrials(DeadlineOf(runs, options_)); }
+  uint64_t CountOfVariants() const {
+    const uint64_t needed = std::max(PassesNeeded(saved_), is_command_ ? needed_seeds_ : 0);
+    if (!search_.uses_proof) return options_.count.value_or(needed);
+    const double runs =
+        kWatchedVariantSeconds / static_cast<double>(options_.fixed_files) / std::max(replay_.wall_seconds, 0.01);
+    return std::clamp<uint64_t>(static_cast<uint64_t>(runs), 1, needed);
+  }
+
+  std::unique_ptr<Trials> MakeTrials(uint64_t runs) { return MakeTrials(DeadlineOf(runs, replay_, options_)); }
   std::unique_ptr<Trials> MakeTrials(Trials::Clock::time_point deadline) {
     auto trials = std::make_unique<Trials>(options_.pool, deadline);
     trials->describe = options_.describe;
@@ -154,30 +182,53 @@ class FailureSearch {
       if (is_shown && !IsRepeatable(run, trials)) {
         has_unrepeated_ = true;
       } else {
-        Add(run, IsDecisive(run));
+        Add(run, gate_.Match(run.summary), IsDecisive(run));
       }
     }
     return search_.passed - before;
   }
 
+  // The test may never combine faults like this, so only the saved failure counts.
+  void RunOtherFaults() {
+    std::vector<RunConfig> configs = WithOtherFaults(plain_.empty() ? config_ : plain_[0].config);
+    configs.resize(std::min<size_t>(configs.size(), count_));
+    const std::unique_ptr<Trials> trials = MakeTrials(configs.size());
+    for (VariantRun& run : FreshSeeds().Run(configs, saved_.identity, {}, trials.get())) {
+      ++search_.other_faults;
+      run.name = "a variant with another kind of fault";
+      if (MatchOf(saved_.identity, run.summary, true) == FailureMatch::kSame) search_.same = run;
+    }
+    error_.Update(trials->failure());
+  }
+
   void RunFreshSeeds() {
-    constexpr std::chrono::minutes kLongestSearch(15);  // only guards against a run that hangs
+    constexpr double kLongestSearchSeconds = 900;  // only guards against a run that hangs
+    constexpr FreshSeeds::Budget kUsualBudget = {5, 120, 20};
+    const double share = kWatchedSeedSeconds / static_cast<double>(options_.fixed_tests);
+    const FreshSeeds::Budget budget = search_.uses_proof ? FreshSeeds::Budget{0, share, share}
+                                      : options_.count   ? FreshSeeds::Budget()
+                                                         : kUsualBudget;
     const std::unique_ptr<Trials> trials =
-        MakeTrials(options_.count ? Trials::Clock::time_point::max() : Trials::Clock::now() + kLongestSearch);
-    const std::vector<RunConfig> configs = options_.runs_of_test(options_.count.value_or(needed_seeds_));
-    for (VariantRun& run : options_.fresh_seeds->Run(configs, saved_.identity, !options_.count, trials.get())) {
-      const bool is_fresh = std::exchange(search_.has_original, true);
+        MakeTrials(options_.count ? Trials::Clock::time_point::max()
+                                  : InSeconds(search_.uses_proof ? share : kLongestSearchSeconds));
+    std::vector<RunConfig> configs = options_.runs_of_test(options_.count.value_or(needed_seeds_));
+    if (search_.uses_proof) configs.erase(configs.begin());  // no other file shares the original run
+    // Without a site, an older bug that needs another fault looks like the saved one.
+    if (options_.is_for_bisect && SiteOf(saved_.identity).empty()) {
+      for (RunConfig& each : configs) each = WithKindsOf(config_, std::move(each));
+    }
+    for (VariantRun& run : options_.fresh_seeds->Run(configs, saved_.identity, budget, trials.get())) {
+      const bool is_fresh = search_.uses_proof || std::exchange(search_.has_original, true);
       run.name = is_fresh ? Concat("fresh seed ", ToString(SeedOf(run.config))) : kOriginalRun;
       search_.fresh += is_fresh ? 1 : 0;
       search_.fresh_passed += is_fresh && run.passes ? 1 : 0;
-      Add(run, false);
+      Add(run, MatchOf(saved_.identity, run.summary, true), false);
     }
     error_.Update(trials->failure());
   }
 
   // Another failure decides only if `may_decide`, or if it is in the saved test.
-  void Add(const VariantRun& run, bool may_decide) {
-    const FailureMatch match = MatchOf(saved_.identity, run.summary, true);
+  void Add(const VariantRun& run, FailureMatch match, bool may_decide) {
     const bool is_in_test = match == FailureMatch::kSameTest;
     if (match == FailureMatch::kSame) {
       search_.same = run;
@@ -188,6 +239,7 @@ class FailureSearch {
       std::tie(search_.is_in_saved_test, search_.is_decisive) = rank;
     } else if (run.summary.valid == Validity::kValid) {
       witness_.Add(run.successes);
+      CheckTolerated(saved_.identity, run.summary.failed_tests.tolerated, &search_);
       if (!search_.passing.has_value()) search_.passing = run;
     }
   }
@@ -197,6 +249,8 @@ class FailureSearch {
     if (has_unrepeated_) return "a variant failed, but its replay did not";
     if (const std::string& test = saved_.identity.listed_test; !saved_.identity.test.empty()) {
       const TestList list = test.empty() ? TestList() : RunAndListTests(config_).tests;
+      CheckTolerated(saved_.identity, list.tolerated, &search_);
+      if (!search_.not_exercised.empty()) return search_.not_exercised;
       if (list.empty()) search_.doubt = Concat("the test runner does not show whether ", saved_.identity.test, " ran");
       if (!list.empty() && !list.HasRun(test)) {
         return Concat("the test ", saved_.identity.test,
@@ -214,6 +268,7 @@ class FailureSearch {
     const uint64_t seeds = is_command_ ? search_.passed : search_.fresh_passed;
     if (search_.different.has_value()) return "the other failure may hide the saved one";
     if (is_cut_short_) return "time ran out";
+    if (search_.uses_proof) return saved_.fixed->is_weak ? "the recorded proof of the fix is weak" : "";
     if (seeds < FreshSeedsNeeded(config_.found_by, 1))
       return Concat("only ", seeds, " of the ", needed_seeds_, " seeds that gyre aims for have passed");
     return "";
@@ -221,11 +276,12 @@ class FailureSearch {
 
   const RunConfig& config_;
   const SavedFailure& saved_;
+  const RunSummary& replay_;
   const VariantSearchOptions& options_;
   VariantSearch& search_;
   const bool is_command_ = HasNode(config_, &NodeTraits::takes_aimed_pauses);  // its variants are fresh seeds
   const uint64_t needed_seeds_ = FreshSeedsNeeded(config_.found_by);
-  const uint64_t count_ = options_.count.value_or(std::max(PassesNeeded(saved_), is_command_ ? needed_seeds_ : 0));
+  const uint64_t count_ = CountOfVariants();
   const FailureGate gate_ = GateOf(saved_);
   VariantMaker maker_{&config_, &saved_};
   WitnessCheck witness_{saved_.identity, config_};
@@ -238,29 +294,46 @@ class FailureSearch {
   absl::Status error_;
 };
 
-}  // namespace
-
-VariantSearch SearchVariants(const Recorded& recorded, RunConfig config, const VariantSearchOptions& options) {
+VariantSearch SearchOnce(const Recorded& recorded, RunConfig config, const RunSummary& replay,
+                         const VariantSearchOptions& options, bool uses_proof) {
   constexpr uint64_t kRunsToMovePauses = 24;  // only sets the deadline
-  CHECK(recorded.failure.has_value());
+  constexpr size_t kWatchedPauses = 2;
   VariantSearch search;
+  search.uses_proof = uses_proof;
+  CheckTolerated(recorded.failure->identity, replay.failed_tests.tolerated, &search);
+  if (!search.not_exercised.empty()) return search;
   if (options.count == 0) {
     search.doubt = "one run can pass although the bug is still there";
     return search;
   }
   Unpin();
-  Trials trials(options.pool, DeadlineOf(kRunsToMovePauses, options));
+  Trials trials(options.pool, DeadlineOf(kRunsToMovePauses, replay, options));
   trials.describe = options.describe;
   trials.progress = [&] { options.progress(trials.runs()); };
-  search.pauses = SearchMovedPauses(recorded.record, config, GateOf(*recorded.failure), &trials);
+  search.pauses = SearchMovedPauses(recorded.record, config, GateOf(*recorded.failure),
+                                    uses_proof ? kWatchedPauses : SIZE_MAX, &trials);
   if (search.pauses.failing.has_value()) {
     search.same = {
         .summary = search.pauses.summary, .config = *search.pauses.failing, .name = "a run with a moved pause"};
     return search;
   }
+  CheckTolerated(recorded.failure->identity, search.pauses.tolerated, &search);
   config = WithScript(std::move(config));
-  FailureSearch(&config, &*recorded.failure, &options, &search).Run();
+  FailureSearch(&config, &*recorded.failure, &replay, &options, &search).Run();
   return search;
+}
+
+}  // namespace
+
+VariantSearch SearchVariants(const Recorded& recorded, const RunConfig& config, const RunSummary& replay,
+                             const VariantSearchOptions& options) {
+  CHECK(recorded.failure.has_value());
+  if (recorded.failure->fixed && options.fixed_files > 0 && !options.count && !options.is_for_bisect) {
+    VariantSearch search = SearchOnce(recorded, config, replay, options, true);
+    // A few runs may miss an operation that still works.
+    if (search.not_exercised.empty()) return search;
+  }
+  return SearchOnce(recorded, config, replay, options, false);
 }
 
 }  // namespace gyre

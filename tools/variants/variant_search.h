@@ -28,6 +28,8 @@ struct VariantSearch {
   bool has_original = false;  // the run before shrinking was repeated
   uint64_t fresh = 0;
   uint64_t fresh_passed = 0;
+  uint64_t other_faults = 0;  // runs of WithOtherFaults
+  bool uses_proof = false;    // the search was short, because the fix is proven
   // Clauses; empty if they do not apply.
   std::string not_exercised;  // why nothing is proven
   std::string doubt;          // why a pass is weak evidence
@@ -36,7 +38,10 @@ struct VariantSearch {
 struct VariantSearchOptions {
   JobOptions pool;
   std::optional<uint64_t> count;  // of variants, and of fresh seeds; nullopt: from the saved measurements
-  double wall_seconds = 0;        // of the replay
+  bool is_for_bisect = false;
+  // Files with a FixProof share one budget. 0 files: the proof is ignored.
+  size_t fixed_files = 1;
+  size_t fixed_tests = 1;
   Describer describe = nullptr;
   std::function<void(uint64_t runs)> progress = [](uint64_t) {};
   // The original run, and that many fresh seeds.
@@ -44,7 +49,8 @@ struct VariantSearchOptions {
   FreshSeeds* fresh_seeds = nullptr;  // borrowed
 };
 
-// `config` is the replay of `recorded`. REQUIRES: recorded.failure.
-VariantSearch SearchVariants(const Recorded& recorded, RunConfig config, const VariantSearchOptions& options);
+// `config` is the replay of `recorded`, and `replay` its result. REQUIRES: recorded.failure.
+VariantSearch SearchVariants(const Recorded& recorded, const RunConfig& config, const RunSummary& replay,
+                             const VariantSearchOptions& options);
 
 }  // namespace gyre

@@ -20,21 +20,21 @@ enum class Reproduction {
   kIncomparable,   // one of the two was cut short and has no digest
 };
 
-struct ReplayJudgement {
+struct DigestComparison {
   Reproduction reproduction = Reproduction::kReproduced;
   std::vector<std::string> changed;  // files, sorted
   std::string text;                  // lines that say so
-  bool has_other_inputs = false;     // than the hash of a seed file says
+  // The program or an input has changed. That may leave the digests equal, and still bring a bug back.
+  bool has_edits = false;
+
+  bool has_changed() const { return has_edits || reproduction == Reproduction::kOtherRules; }
+  bool IsReproduced(bool is_strict) const {
+    return reproduction != Reproduction::kNotReproduced && !(is_strict && reproduction == Reproduction::kOtherCalls);
+  }
 };
 
 // `forced`: decisions were, so that digests are not compared. Directories have the files of the two; empty: not kept.
-ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& recorded_directory, const RunRecord& again,
+DigestComparison CompareDigests(const RunRecord& recorded, const std::string& recorded_directory, const RunRecord& again,
                             const std::string& again_directory, bool forced);
-
-// Whether a changed program passes a seed file that expects a failure.
-bool LooksFixed(Reproduction reproduction, const SeedExpectation& expected, const SeedExpectation& got);
-inline constexpr std::string_view kFixedSeedHint =
-    "If that program was fixed, keep its seed as a test: set \"expect\" in the file to "
-    "{\"valid\": true, \"anomaly\": null}.\n";
 
 }  // namespace gyre

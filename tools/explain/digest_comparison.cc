@@ -1,4 +1,4 @@
-#include "tools/explain/replay_judgement.h"
+#include "tools/explain/digest_comparison.h"
 
 #include <algorithm>
 #include <map>
@@ -90,49 +90,45 @@ bool HaveOtherWords(const RunConfig& recorded, const RunConfig& again) {
 
 }  // namespace
 
-ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& recorded_directory, const RunRecord& again,
+DigestComparison CompareDigests(const RunRecord& recorded, const std::string& recorded_directory, const RunRecord& again,
                             const std::string& again_directory, bool forced) {
-  ReplayJudgement judgement;
-  judgement.changed = ChangedInputs(recorded, again);
-  judgement.text = Named(judgement.changed);
-  judgement.has_other_inputs = HasOtherInputs(recorded, again);
+  DigestComparison digests;
+  digests.changed = ChangedInputs(recorded, again);
+  digests.text = Named(digests.changed);
+  digests.has_edits = !digests.changed.empty() || again.program != recorded.program || (recorded.rules == again.rules && HasOtherInputs(recorded, again));
   if (recorded.rules != again.rules) {
-    judgement.reproduction = Reproduction::kOtherRules;
-    judgement.text += Concat(kOtherRules, ": digests are not compared, so only the verdict counts.\n");
-    return judgement;
+    digests.reproduction = Reproduction::kOtherRules;
+    digests.text += Concat(kOtherRules, ": digests are not compared, so only the verdict counts.\n");
+    return digests;
   }
   const Comparison comparison =
       Compare(ComparedIn("recorded", recorded, recorded_directory), ComparedIn("replayed", again, again_directory));
   if (comparison.comparable && !forced && !(comparison.digest_equal && comparison.calls_equal)) {
     // A changed program reads other files anyway.
     const bool is_same_command = again.program == recorded.program && !HaveOtherWords(recorded.config, again.config);
-    if (judgement.changed.empty() && is_same_command) judgement.changed = NewInputs(recorded, again);
-    judgement.text = Named(judgement.changed);
+    if (digests.changed.empty() && is_same_command) digests.changed = NewInputs(recorded, again);
+    digests.text = Named(digests.changed);
   }
   if (!comparison.comparable) {
-    judgement.reproduction = Reproduction::kIncomparable;
-    judgement.text += comparison.text;
+    digests.reproduction = Reproduction::kIncomparable;
+    digests.text += comparison.text;
   } else if (comparison.digest_equal && comparison.calls_equal) {
-    judgement.reproduction = Reproduction::kReproduced;
-    judgement.text += Concat("Reproduced: digest ", recorded.result.digest, "\n");
+    digests.reproduction = Reproduction::kReproduced;
+    digests.text += Concat("Reproduced: digest ", recorded.result.digest, "\n");
   } else if (forced || again.program != recorded.program || HaveOtherWords(recorded.config, again.config) ||
-             !judgement.changed.empty()) {
-    judgement.reproduction = Reproduction::kChanged;
-    judgement.text += "The program or its decisions have changed: digests are not compared, so only "
+             !digests.changed.empty()) {
+    digests.reproduction = Reproduction::kChanged;
+    digests.has_edits = true;
+    digests.text += "The program or its decisions have changed: digests are not compared, so only "
                       "the verdict counts.\n";
   } else if (comparison.digest_equal) {
-    judgement.reproduction = Reproduction::kOtherCalls;
-    judgement.text += Concat("Reproduced, with different system calls (a failure with --strict).\n", comparison.text);
+    digests.reproduction = Reproduction::kOtherCalls;
+    digests.text += Concat("Reproduced, with different system calls (a failure with --strict).\n", comparison.text);
   } else {
-    judgement.reproduction = Reproduction::kNotReproduced;
-    judgement.text += Concat("NOT REPRODUCED\n", comparison.text, OtherMachine(recorded, again));
+    digests.reproduction = Reproduction::kNotReproduced;
+    digests.text += Concat("NOT REPRODUCED\n", comparison.text, OtherMachine(recorded, again));
   }
-  return judgement;
-}
-
-bool LooksFixed(Reproduction reproduction, const SeedExpectation& expected, const SeedExpectation& got) {
-  return reproduction == Reproduction::kChanged && expected.valid == Validity::kInvalid &&
-         got.valid == Validity::kValid;
+  return digests;
 }
 
 }  // namespace gyre

@@ -1,0 +1,30 @@
+// Connects the judge of a replay (tools/variants/judge.h) to gyre.toml, the store and the console. One thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "tools/base/console.h"
+#include "tools/resolve/stack.h"
+#include "tools/variants/judge.h"
+
+namespace gyre {
+
+struct OpenedSeed {
+  Recorded recorded;
+  RunConfig config;  // with the current programs
+  std::vector<std::string> notes;
+};
+
+absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay& stack = {});
+
+// JudgeChange with the runs of the saved test, and with a progress line.
+ReplayVerdict JudgeInCheckout(const Recorded& recorded, const RunConfig& config, const ScenarioRun& run,
+                              VariantSearchOptions options, const StackOfReplay& stack, const Console& console);
+
+// Runs `config` once more, and adds it to the default store without moving `latest`. Returns its directory, or an
+// empty text if it cannot be stored.
+std::string StoreVariant(const RunConfig& config);
+
+}  // namespace gyre

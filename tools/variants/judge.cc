@@ -1,0 +1,99 @@
+#include "tools/variants/judge.h"
+
+#include <algorithm>
+
+#include "tools/base/interrupt.h"
+
+namespace gyre {
+namespace {
+
+// The system calls of the failed command, or of all nodes if the command ran inside one.
+uint64_t CallsOfScript(const RunRecord& record, const Failure& failure) {
+  uint64_t all = 0;
+  for (const NodeDigest& node : record.nodes) {
+    if (node.name == failure.source) return node.calls;
+    all += node.calls;
+  }
+  return all;
+}
+
+// A script names no tests, so nothing else shows that it has skipped its check.
+bool DidFarLess(const Recorded& recorded, const RunRecord& replay) {
+  const Failure& failure = recorded.failure->identity;
+  const bool is_of_script = failure.test.empty() && failure.anomaly == "command-failed";
+  return is_of_script && 3 * CallsOfScript(replay, failure) < 2 * CallsOfScript(recorded.record, failure);
+}
+
+}  // namespace
+
+ScenarioRun ScenarioRunOf(const Recorded& recorded, const RunRecord& replay, const RunResult& result,
+                          bool has_changed) {
+  using enum ScenarioRun::End;
+  const RunSummary& summary = replay.result;
+  if (!recorded.failure.has_value() || !has_changed || GateOf(*recorded.failure).IsIn(summary) ||
+      result.simulation.reason != EndReason::kCompleted) {
+    return {summary, kDecided};
+  }
+  if (summary.valid == Validity::kValid) return {summary, kPasses, DidFarLess(recorded, replay)};
+  const bool has_doubt = std::ranges::any_of(result.simulation.findings, &RunFinding::casts_doubt);
+  return {summary, summary.valid == Validity::kUnknown && !has_doubt ? kChecksNothing : kOtherProblem};
+}
+
+RunSummary ReplayVerdict::Applied(RunSummary shown) const {
+  if (answer != ReplayAnswer::kNotExercised || shown.valid != Validity::kValid || !search.has_value()) return shown;
+  shown.valid = Validity::kUnknown;
+  shown.failure = {"not-exercised"};
+  shown.text = search->not_exercised;
+  return shown;
+}
+
+bool NeedsSearch(const ScenarioRun& run, bool is_for_bisect) {
+  return run.end != ScenarioRun::End::kDecided && (run.summary.valid != Validity::kInvalid || is_for_bisect);
+}
+
+ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, const ScenarioRun& run,
+                          const VariantSearchOptions& options) {
+  using enum ReplayAnswer;
+  const RunSummary& replay = run.summary;
+  const bool is_same = !recorded.failure.has_value() || GateOf(*recorded.failure).IsIn(replay);
+  const ReplayAnswer alone = replay.valid == Validity::kValid     ? kPasses
+                             : replay.valid == Validity::kUnknown ? kNotExercised
+                             : is_same                            ? kStillFails
+                                                                  : kFailsDifferently;
+  if (!NeedsSearch(run, options.is_for_bisect)) return {alone};
+  VariantSearch search = SearchVariants(recorded, config, replay, options);
+  if (Interrupted()) return {alone};
+  if (run.did_less) search.doubt = "the command did far less than in the saved run, so it may have skipped its check";
+  if (search.same.has_value()) return {kStillFails, search, search.same};
+  if (run.end == ScenarioRun::End::kOtherProblem) return {alone, search};
+  // Many commits of a history have other bugs, and git cannot bisect if it must skip them all.
+  if (search.is_in_saved_test || (search.is_decisive && !options.is_for_bisect))
+    return {kFailsDifferently, search, search.different};
+  if (!search.not_exercised.empty()) return {kNotExercised, search};
+  if (run.end == ScenarioRun::End::kChecksNothing && search.passing) return {kPasses, search, search.passing};
+  return {alone, search};
+}
+
+bool IsAsExpected(const Recorded& recorded, ReplayAnswer answer, const RunSummary& shown) {
+  const SeedExpectation& expect = *recorded.expect;
+  const bool expects_saved =
+      recorded.failure && expect == SeedExpectation{Validity::kInvalid, recorded.failure->identity.anomaly};
+  return expects_saved ? answer == ReplayAnswer::kStillFails : ExpectationOf(shown) == expect;
+}
+
+ExitStatus StatusOfReplay(ReplayMode mode, const Recorded& recorded, ReplayAnswer answer, const RunSummary& shown,
+                          bool is_reproduced) {
+  using enum ExitStatus;
+  // By ReplayAnswer.
+  constexpr ExitStatus kOfOneRun[] = {kInvalid, kInvalid, kUnknown, kValid};
+  constexpr ExitStatus kOfBisect[] = {kInvalid, kSkip, kSkip, kValid};
+  if (mode == ReplayMode::kBisect) {
+    const bool has_started = shown.reason != ToString(EndReason::kSetupFailed);
+    return is_reproduced && has_started ? kOfBisect[static_cast<size_t>(answer)] : kSkip;
+  }
+  if (!is_reproduced) return kNotReproduced;
+  if (mode == ReplayMode::kOneRun) return kOfOneRun[static_cast<size_t>(answer)];
+  return IsAsExpected(recorded, answer, shown) || !MustHold(*recorded.expect, recorded.record) ? kValid : kDisagrees;
+}
+
+}  // namespace gyre

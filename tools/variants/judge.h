@@ -1,0 +1,57 @@
+// Decides what the replay of a saved failure says about a changed program. A seed file, a directory of
+// them, a pack and --bisect all use it. One thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "tools/base/exit_status.h"
+#include "tools/variants/variant_search.h"
+
+namespace gyre {
+
+// The replay of the saved scenario, before any search.
+struct ScenarioRun {
+  enum class End : uint8_t {
+    kDecided,        // nothing has changed, there is no saved failure, or the run shows it
+    kPasses,         // although the recorded run failed
+    kChecksNothing,  // it ended normally, but its few operations gave the checkers nothing to check
+    kOtherProblem,   // it fails differently, or is unknown for another reason
+  };
+
+  RunSummary summary = {};
+  End end = End::kDecided;
+  bool did_less = false;  // a script made far fewer system calls than in the recorded run
+};
+
+// `has_changed` covers the program, its inputs and gyre's rules.
+ScenarioRun ScenarioRunOf(const Recorded& recorded, const RunRecord& replay, const RunResult& result, bool has_changed);
+
+enum class ReplayAnswer : uint8_t { kStillFails, kFailsDifferently, kNotExercised, kPasses };
+
+// An answer with its evidence.
+struct ReplayVerdict {
+  ReplayAnswer answer = ReplayAnswer::kNotExercised;
+  std::optional<VariantSearch> search = {};  // nullopt: the scenario has decided
+  std::optional<VariantRun> deciding = {};   // takes the place of the scenario in the report
+
+  // `shown` is the result of the scenario, or of `deciding`.
+  RunSummary Applied(RunSummary shown) const;
+};
+
+// Whether JudgeChange makes more runs.
+bool NeedsSearch(const ScenarioRun& run, bool is_for_bisect);
+// `run` is the result of `config`.
+ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, const ScenarioRun& run,
+                          const VariantSearchOptions& options);
+
+// `shown` is the result of ReplayVerdict::Applied. REQUIRES: recorded.expect.
+bool IsAsExpected(const Recorded& recorded, ReplayAnswer answer, const RunSummary& shown);
+
+enum class ReplayMode : uint8_t { kOneRun, kDirectory, kBisect };
+
+// The table under "After a change" in docs/reference/commands.md.
+ExitStatus StatusOfReplay(ReplayMode mode, const Recorded& recorded, ReplayAnswer answer, const RunSummary& shown,
+                          bool is_reproduced);
+
+}  // namespace gyre

@@ -55,7 +55,8 @@ class BareSweep(runs.RunsTestCase):
 
         edited = self.read(result["seed_file"]).replace('"story": "', '"story": "Edited. ')
         self.write(result["seed_file"], edited)
-        self.assertEqual(self.gyre("sweep", "--json", "--shrink-budget", 0.1, status=1).json()["seed_file"], result["seed_file"])
+        again = self.gyre("sweep", "--json", "--seeds", "1-3", status=1).json()
+        self.assertEqual((again["seed_file"], again["known"], again["seeds"]["finished"]), (result["seed_file"], [result["seed_file"]], 3))
         self.assertEqual((len(os.listdir(self.path("seeds"))), self.read(result["seed_file"])), (1, edited))
 
         self.gyre("replay", "seeds", status=4)

@@ -32,6 +32,12 @@ const volatile int* InterruptFlag() { return &asked; }
 
 bool Interrupted() { return asked != 0 || !ChangedInput().empty(); }
 
+bool TakeInterrupt() {
+  const bool was_asked = asked != 0;
+  asked = 0;
+  return was_asked;
+}
+
 ExitStatus StatusOfInterrupt() { return ChangedInput().empty() ? ExitStatus::kInterrupted : ExitStatus::kUsage; }
 
 }  // namespace gyre

@@ -11,6 +11,8 @@ void CatchInterrupts();
 const volatile int* InterruptFlag();
 // Also true once a file that runs read has changed (sim/base/input_watch.h).
 bool Interrupted();
+// Lets a last short step run after Ctrl-C. Returns whether there was one.
+bool TakeInterrupt();
 // REQUIRES: Interrupted().
 ExitStatus StatusOfInterrupt();
 

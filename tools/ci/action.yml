@@ -5,7 +5,7 @@ inputs:
     description: The name of the test in gyre.toml
     default: default
   time-budget:
-    description: Seconds after which the sweep starts no new seeds
+    description: Seconds after which the sweep starts no new seeds. Without `seeds` in the test, each scheduled job gets new ones.
     default: '300'
   shrink-budget:
     description: Seconds for shrinking each failure

@@ -10,6 +10,7 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/report_runs.h"
+#include "tools/cli/shrink.h"
 #include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
 #include "tools/explain/describe.h"
@@ -81,7 +82,7 @@ Json TalliesToJson(const std::vector<PassTally>& tallies) {
 
 class ShrinkRun {
  public:
-  ShrinkRun(const CommandLine<ShrinkOptions>& line, const Console& console) : line_(line), console_(console) {}
+  ShrinkRun(const CommandLine<ShrinkOptions>& line, const Console& console, ShrunkHandler on_stored = nullptr) : line_(line), console_(console), on_stored_(std::move(on_stored)) {}
 
   ExitStatus RunAll() {
     const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
@@ -186,7 +187,9 @@ class ShrinkRun {
     options.surroundings.directory = entry->path();
     StoryTeller teller(config);
     teller.Listen(&options.surroundings);
+    progress_.Show("Storing the smallest run");
     absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+    progress_.Clear();
     if (!run.ok()) return Refuse(run.status());
     if (!run->files.ok()) return Refuse(run->files);
     // Trials may skip the end of the run, so their digests can differ from those of this run.
@@ -207,16 +210,20 @@ class ShrinkRun {
     if (const absl::Status added = pauses ? WritePauses(entry->path(), *pauses) : absl::OkStatus(); !added.ok()) {
       console_.Complain(added);
     }
-    // With so little time, the user wants a quick answer.
-    if (line_.options.search.time_budget >= Seconds(1)) {
-      const absl::Status added = AddReportRuns(shrinker, entry->path(), line_.options.place.store);
-      if (!added.ok()) console_.Complain(added);
-    }
     const absl::StatusOr<std::string> path = entry->Commit(config.seed);
     if (!path.ok()) return Refuse(path.status());
     if (!given.empty()) PointToSmaller(given, *path, shrinker.size());
     const absl::Status latest = PointLatest(line_.options.place.store, *path);
     if (!latest.ok()) console_.Complain(latest);
+    const bool was_interrupted = Interrupted();
+    if (on_stored_) on_stored_(*path);
+    // With so little time, the user wants a quick answer.
+    if (line_.options.search.time_budget >= Seconds(1) && !was_interrupted) {
+      progress_.Show("Comparing the run with runs that pass");
+      const absl::Status added = AddReportRuns(shrinker, *path, line_.options.place.store);
+      progress_.Clear();
+      if (!added.ok()) console_.Complain(added);
+    }
     if (line_.options.no_timeline) {
       console_.Print(Concat("\n", ThresholdLines(shrinker.thresholds)));
     } else {
@@ -235,6 +242,7 @@ class ShrinkRun {
 
   const CommandLine<ShrinkOptions>& line_;
   const Console& console_;
+  const ShrunkHandler on_stored_;
   bool has_failed_ = false;  // when it was recorded
   StatusLine progress_{console_};
   bool uses_snapshots_ = !line_.options.snapshots.is_off;
@@ -260,4 +268,10 @@ const Subcommand<ShrinkOptions> kShrinkCommand(
     Shrink);
 
 }  // namespace
+
+ExitStatus ShrinkWith(const Words& words, const ShrunkHandler& on_stored, const Console& console) {
+  const absl::StatusOr<CommandLine<ShrinkOptions>> line = ParseCommandLine<ShrinkOptions>("shrink", words);
+  return line.ok() ? ShrinkRun(*line, console, on_stored).RunAll() : Refuse(line.status(), console);
+}
+
 }  // namespace gyre

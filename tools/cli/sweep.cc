@@ -38,6 +38,7 @@
 #include "tools/run/saved_start.h"
 #include "tools/run/worker_pool.h"
 #include "tools/search/cause/census.h"
+#include "tools/search/sweep/bookmark.h"
 #include "tools/search/sweep/db.h"
 #include "tools/search/sweep/doublecheck.h"
 #include "tools/search/sweep/line_coverage.h"
@@ -64,11 +65,12 @@ constexpr size_t kMostHeldBack = 100;  // blocks of seeds that have ended before
 
 class Sweep {
  public:
-  Sweep(const SweepOptions& options, const Words& words, const VariedRuns& runs,
+  Sweep(const SweepOptions& options, const Words& words, const VariedRuns& runs, const KnownFailures& known,
         const std::optional<OldVersion>& old, const Console& console)
       : options_(options),
         words_(words),
         runs_(runs),
+        known_(known),
         old_(old),
         console_(console),
         report_(!options.report.junit.empty()),
@@ -78,8 +80,10 @@ class Sweep {
     if (old.has_value()) report_.SetUncompared(old->UncomparedIn(options.run.config));
   }
 
-  SweepEnd RunAll() {
+  // With `resumes`, the sweep starts where the last one of the same program ended.
+  SweepEnd RunAll(bool resumes) {
     if (const absl::Status opened = OpenAll(); !opened.ok()) return {.status = Refuse(opened, console_)};
+    if (resumes) Resume();
     uint64_t next = options_.seeds->first;
     bool more = true;
     absl::Status failure;
@@ -87,7 +91,7 @@ class Sweep {
       if (more && !pool_.full() && !TimeIsOver()) {
         std::vector<uint64_t> block;
         do {
-          if (!known_.contains(next)) block.push_back(next);
+          if (!done_.contains(next)) block.push_back(next);
           more = next++ != options_.seeds->last;
         } while (more && next != FirstOfBlock(next, options_.run.config.seeds_per_start));
         if (!block.empty()) failure = StartBlock(block);
@@ -96,7 +100,7 @@ class Sweep {
       lacks_time_ = more && TimeIsOver();
       if (pool_.idle()) break;  // no time for more, and none still runs
       WorkerPool::Ended ended;
-      if (!pool_.WaitOne(&ended, StatusLine::kLogEvery)) {
+      if (!pool_.WaitOne(&ended, std::chrono::seconds(1))) {
         ShowProgress();
         continue;
       }
@@ -112,6 +116,12 @@ class Sweep {
   }
 
  private:
+  void Resume() {
+    options_.seeds->first = bookmark_.emplace(options_, program_.digest() + old_program_.digest()).next();
+    if (options_.seeds->first == 1) return;
+    console_.Print(Concat("The program is unchanged, so the sweep continues at seed ", ToString(Seed{options_.seeds->first, runs_.varies()}), ".\n"));
+  }
+
   bool TimeIsOver() const {
     return options_.time_budget.has_value() &&
            Clock::now() - start_ >= std::chrono::nanoseconds(options_.time_budget->ns());
@@ -133,9 +143,10 @@ class Sweep {
     return db_->ForEach([&](SweepOutcome outcome) {
       const SeedRange& seeds = *options_.seeds;
       if (outcome.seed < seeds.first || outcome.seed > seeds.last) return;
-      known_.insert(outcome.seed);
+      done_.insert(outcome.seed);
       outcome.summary.is_varied = runs_.varies();  // earlier releases did not record it
       if (IsFailure(outcome)) outcome.command = ShellCommand(runs_.At(outcome.seed));
+      MarkKnown(&outcome);
       report_.Add(outcome);
       if (IsNewFailure(outcome)) end_.AddFailure(outcome);
       Record(outcome);
@@ -163,7 +174,14 @@ class Sweep {
   }
 
   bool EnoughFailures() const {
-    return options_.stop_after.has_value() && report_.definite_failures() >= *options_.stop_after;
+    return options_.stop_after.has_value() && report_.definite_failures() - known_count_ >= *options_.stop_after;
+  }
+
+  void MarkKnown(SweepOutcome* outcome) {
+    if (outcome->status == ExitStatus::kInvalid && IsNewFailure(*outcome)) outcome->saved_as = known_.FileOf(outcome->summary);
+    if (outcome->saved_as.empty()) return;
+    outcome->replay = Concat(ProgramName(), " replay ", EscapeForTerminal(ShellWord(outcome->saved_as)));
+    ++known_count_;
   }
 
   absl::Status OpenOut() {
@@ -327,10 +345,12 @@ class Sweep {
     std::erase_if(read.AsObject(), [&](const auto& file) { return program_.Has(file.first); });
     outcome->files = read_files_.Add(read);
     has_valid_seed_ = has_valid_seed_ || outcome->status == ExitStatus::kValid;
-    std::string& hint = outcome->status == ExitStatus::kUnknown ? hint_of_unknown_ : hint_;
+    std::string& hint = outcome->status == ExitStatus::kUnknown ? hint_of_undone_ : hint_;
     if (hint.empty()) hint = json->Find("hint")->AsString();
     const std::string& difference = json->Find("difference")->AsString();
     outcome->text = outcome->status == ExitStatus::kNotReproduced ? FirstLines(difference) : outcome->summary.text;
+    MarkKnown(outcome);
+    if (!outcome->saved_as.empty()) return absl::OkStatus();
     const std::string& files = json->Find("files")->AsString();
     if (!files.empty()) {
       StopStoring(absl::UnavailableError(files));
@@ -398,8 +418,9 @@ class Sweep {
     }
     if (IsNewFailure(outcome)) {
       end_.AddFailure(outcome);
-      console_.Print(FormatFailure(outcome));
+      if (outcome.saved_as.empty()) console_.Print(FormatFailure(outcome));
     }
+    if (bookmark_.has_value()) bookmark_->Add(outcome);
     WriteOut(outcome);
     ShowProgress();
   }
@@ -421,7 +442,7 @@ class Sweep {
 
   double SeedsAnHour() const {
     const double seconds = std::chrono::duration<double>(Clock::now() - start_).count();
-    return seconds > 0 ? 3600 * static_cast<double>(report_.count() - known_.size()) / seconds : 0;
+    return seconds > 0 ? 3600 * static_cast<double>(report_.count() - done_.size()) / seconds : 0;
   }
 
   // The first failure is what `gyre explain` explains next. Invalid runs come first, since only they can be shrunk.
@@ -453,6 +474,16 @@ class Sweep {
     return status;
   }
 
+  void ReportSeedsLeft() {
+    const SeedRange& seeds = *options_.seeds;
+    const uint64_t all = seeds.last - seeds.first + 1;
+    const bool is_endless = seeds.last == kLastOfEndlessSweep;
+    end_.seeds = Json::ObjectOf({{"first", seeds.first}, {"finished", report_.count()}, {"left_out", is_endless ? Json() : Json(all - report_.count())}});
+    if (bookmark_.has_value()) bookmark_->Write();
+    if (!lacks_time_) return;
+    console_.Print(Concat("\nThe time budget ran out.", is_endless ? "" : Concat(" It left out ", all - report_.count(), " of ", all, " seeds."), "\n"));
+  }
+
   ExitStatus End(const absl::Status& failure) {
     pool_.KillAll();
     ShareCounts();
@@ -473,15 +504,15 @@ class Sweep {
     }
     PointToFirstFailure();
     // The hint of an unknown seed suspects the setup, which a valid seed has shown to work.
-    console_.Print(hint_.empty() && !has_valid_seed_ ? hint_of_unknown_ : hint_);
-    if (!known_.empty() && options_.engine == "local") {
-      console_.Print(Concat("\n", known_.size(), " of these were already done.\n"));
+    console_.Print(hint_.empty() && !has_valid_seed_ ? hint_of_undone_ : hint_);
+    if (!done_.empty() && options_.engine == "local") {
+      console_.Print(Concat("\n", done_.size(), " of these were already done.\n"));
     }
-    if (report_.count() - known_.size() >= kManySeeds) {
+    if (report_.count() - done_.size() >= kManySeeds) {
       console_.Print(absl::StrFormat("\n%.0f seeds per hour\n", SeedsAnHour()));
     }
     if (const std::string advice = start_advice_.Text(options_); !advice.empty()) console_.Complain(advice);
-    if (lacks_time_) console_.Print("\nThe time budget ran out.\n");
+    ReportSeedsLeft();
     if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(options_.run.config.workload));
     if (out_ != nullptr) std::fclose(out_);
     if (const absl::Status written = WriteReports(); !written.ok()) status = Worst(status, Refuse(written, console_));
@@ -490,10 +521,13 @@ class Sweep {
 
   using Clock = std::chrono::steady_clock;
 
-  const SweepOptions& options_;
+  SweepOptions options_;
   const Words& words_;
   bool lacks_time_ = false;  // the time budget left seeds out
   const VariedRuns& runs_;
+  const KnownFailures& known_;
+  uint64_t known_count_ = 0;  // of seeds with a known failure
+  std::optional<SweepBookmark> bookmark_;
   const std::optional<OldVersion>& old_;
   const Console& console_;
   StatusLine progress_{console_};
@@ -503,7 +537,7 @@ class Sweep {
   ReadFiles read_files_;
   std::unique_ptr<SweepDb> db_;
   std::unique_ptr<SweepRecord> record_;
-  std::set<uint64_t> known_;  // seeds that had ended before
+  std::set<uint64_t> done_;  // seeds that had ended before
   SweepReport report_;
   SweepEnd end_;
   LineReport lines_{!options_.coverage.empty()};
@@ -514,7 +548,7 @@ class Sweep {
   std::map<uint64_t, Place> places_;  // of the runs under way, by seed
   std::map<uint64_t, WorkerPool::Ended> ended_;  // by seed, as long as an earlier one still runs
   std::string hint_;  // of the first failure that has one
-  std::string hint_of_unknown_;
+  std::string hint_of_undone_;
   bool has_valid_seed_ = false;
   SavedStart saved_start_;  // only in the child that runs a block, and in its children
   StartAdvice start_advice_;
@@ -535,6 +569,7 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   if (const std::optional<ExitStatus> end = TakeNamedTest("sweep", &line, console)) return *end;
   SweepOptions& options = line.options;
   const bool takes_all_steps = is_unnamed && options.is_whole();
+  const bool resumes = !options.seed && !options.seeds && !options.first_seed && options.db.empty();
   options.shrink = options.shrink || takes_all_steps;
   if (const absl::Status status = ResolveSweep(&line); !status.ok()) return Refuse(status, console);
   options.run.config.found_by = found_by;
@@ -553,10 +588,16 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
     const absl::Status status = SweepElsewhere(options, words, console);
     if (!status.ok()) return Refuse(status, console);
   }
-  SweepEnd end = takes_all_steps ? RunWithoutFaults(line, console) : SweepEnd();
-  if (end.status == ExitStatus::kValid) end = Sweep(options, line.typed, *runs, *old, console).RunAll();
-  if (options.shrink) ShrinkAndExplain(options, console, &end);
-  if (takes_all_steps) SaveAsRegressionTest(line.options, console, &end);
+  // With --against, only regressions fail.
+  const KnownFailures known = takes_all_steps && !old->has_value() ? KnownFailures::Of(options.run.config, options.pool, console) : KnownFailures();
+  SweepEnd end = takes_all_steps ? RunWithoutFaults(line, known, console) : SweepEnd();
+  if (end.status == ExitStatus::kValid) end = Sweep(options, line.typed, *runs, known, *old, console).RunAll(resumes);
+  if (options.shrink) ShrinkAndExplain(options, takes_all_steps, console, &end);
+  end.known = known.files();
+  if (!end.known.empty()) end.status = Worst(end.status, ExitStatus::kInvalid);
+  if (!end.known.empty() && end.status == ExitStatus::kInvalid && end.first_invalid.empty()) {
+    console.Print("\nOnly known failures were found. They can hide other bugs, so fix them and sweep again.\n");
+  }
   if (!ChangedInput().empty()) end.status = ExitStatus::kUsage;
   if (options.json) console.PrintLines(end.JsonLine());
   return end.status;
@@ -574,7 +615,7 @@ const Subcommand<SweepOptions> kSweepCommand(
      .about = "Tests many seeds, one simulation per core, and stores each failure. The options come from the command "
               "line, or from the test NAME in gyre.toml.\n\n"
               "Without a NAME or a program, it takes the test `default` through all steps: it runs once without "
-              "faults, sweeps until the first failure, shrinks and explains that failure, and saves it in seeds/.",
+              "faults, sweeps until the first new failure, shrinks and explains that failure, and saves it in seeds/.",
      .example = "gyre new python workload && gyre sweep\n"
                 "gyre sweep --compose compose.yaml --nemesis partition --seeds 1-100",
      .checks_words = false,

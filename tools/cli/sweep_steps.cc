@@ -2,16 +2,19 @@
 
 #include <cstdio>
 #include <cstdlib>
+#include <memory>
 #include <utility>
 
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/coverage_file.h"
 #include "tools/cli/named_tests.h"
 #include "tools/cli/saved_test.h"
+#include "tools/cli/shrink.h"
 #include "tools/cli/sweep_engine.h"
 #include "tools/resolve/stack.h"
 #include "tools/search/sweep/shared_starts.h"
@@ -28,7 +31,7 @@ absl::Status ResolveSeeds(SweepOptions* options) {
   }
   if (options->seed.has_value()) options->seeds = {options->seed->number, options->seed->number};
   if (!options->seeds.has_value() && options->time_budget.has_value() && options->is_whole()) {
-    options->seeds = {1, kLastOfEndlessSweep};
+    options->seeds = {options->first_seed.value_or(1), kLastOfEndlessSweep};
   }
   if (options->seeds.has_value()) return absl::OkStatus();
   return absl::InvalidArgumentError("Which seeds? Give a range with --seeds, for example --seeds 1-1000.");
@@ -42,16 +45,40 @@ absl::Status TakePart(SweepOptions* options) {
   return part.status();
 }
 
-// Runs in a child process, because a run pins its process to one CPU. Returns the status and the output, as JSON.
-std::string RunCaptured(const Words& words, Console console) {
+struct CapturedCommand {
+  ExitStatus status = ExitStatus::kBug;
+  std::string output;
+};
+
+// With `shows_stderr`, progress and errors still reach the console.
+CapturedCommand RunCaptured(const Words& words, Console console, bool shows_stderr) {
   char* bytes = nullptr;
   size_t size = 0;
-  console.out = console.err = open_memstream(&bytes, &size);
+  console.out = open_memstream(&bytes, &size);
   CHECK(console.out != nullptr);
-  console.terminal = false;
+  if (!shows_stderr) console.err = console.out;
+  console.terminal = console.terminal && shows_stderr;
   const ExitStatus status = RunCommand(words, console);
-  CHECK(std::fflush(console.out) == 0);
-  return Json::ObjectOf({{"status", static_cast<int>(status)}, {"output", std::string(bytes, size)}}).Dump();
+  CHECK(std::fclose(console.out) == 0);
+  const std::unique_ptr<char, void (*)(void*)> owner(bytes, std::free);
+  return {status, std::string(bytes, size)};
+}
+
+// Returns the lines to print after the report.
+std::string SaveAsRegressionTest(const SweepOptions& options, const Console& console, SweepEnd* end) {
+  const absl::StatusOr<RunRecord> found = ReadRecord(end->first_invalid);
+  if (!found.ok()) return Concat(found.status().message(), "\n");
+  // The digest is that of the run before shrinking, which does not depend on the speed of the machine.
+  constexpr size_t kDigestCharacters = 8;
+  const std::string path = Concat(kSeedsDirectory, "/", found->result.failure.anomaly, "-",
+                                  found->result.digest.substr(0, kDigestCharacters), ".json");
+  Words save = {"save", end->shrunk, path, "--regression", "--jobs", Concat(options.pool.count())};
+  // The user wants a quick answer, and variants of a large run are slow.
+  if (TakeInterrupt() || options.shrink_budget < Seconds(1)) save.insert(save.end(), {"--nearby", "0"});
+  std::string text = Exists(path) ? Concat("This failure is already saved as ", EscapeForTerminal(path), ".\n")
+                                  : RunCaptured(save, console, true).output;
+  if (Exists(path)) end->seed_file = path;
+  return text;
 }
 
 // The sweep has printed the notes about its options. Without the faults, some of the test's notes are wrong.
@@ -93,6 +120,7 @@ void SweepEnd::AddFailure(const SweepOutcome& outcome) {
                                                     {"seed", ToString(SeedOf(outcome))},
                                                     {"status", static_cast<int>(outcome.status)},
                                                     {"text", outcome.text},
+                                                    {"known", TextOrNull(outcome.saved_as)},
                                                     {"store", TextOrNull(outcome.summary.store)}});
   failure.Set("count", failure.Find("count")->AsInt() + 1);
   failures.Set(group, std::move(failure));
@@ -101,12 +129,15 @@ void SweepEnd::AddFailure(const SweepOutcome& outcome) {
 std::string SweepEnd::JsonLine() const {
   Json::Array groups;
   for (const auto& [group, failure] : failures.AsObject()) groups.push_back(failure);
-  const Json json = Json::ObjectOf({{"status", static_cast<int>(status)},
-                                    {"stage", stage},
-                                    {"failures", std::move(groups)},
-                                    {"shrunk", TextOrNull(shrunk)},
-                                    {"seed_file", TextOrNull(seed_file)},
-                                    {"exercised", exercised}});
+  const Json json =
+      Json::ObjectOf({{"status", static_cast<int>(status)},
+                      {"stage", stage},
+                      {"failures", std::move(groups)},
+                      {"shrunk", TextOrNull(shrunk)},
+                      {"seed_file", TextOrNull(first_invalid.empty() && !known.empty() ? known[0] : seed_file)},
+                      {"known", Json::Array(known.begin(), known.end())},
+                      {"seeds", seeds},
+                      {"exercised", exercised}});
   return Concat(json.Dump(), "\n");
 }
 
@@ -143,15 +174,24 @@ absl::StatusOr<std::optional<OldVersion>> OldVersionOf(CommandLine<SweepOptions>
   return *std::move(old);
 }
 
-SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& console) {
+SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const KnownFailures& known, const Console& console) {
   Words test =
       AppendOptions(WordsOfTest(WithoutFaultOptions(line.typed), {"json", "prepare", "seed"}), {"--seed", "1"});
   test.insert(test.begin(), "test");
-  WorkerPool pool(1, [&](uint64_t /*job*/, int /*core*/) { return RunCaptured(test, console); });
+  // A run pins its process to one CPU.
+  WorkerPool pool(1, [&](uint64_t /*job*/, int /*core*/) {
+    const CapturedCommand done = RunCaptured(test, console, false);
+    return Json::ObjectOf({{"status", static_cast<int>(done.status)}, {"output", done.output}}).Dump();
+  });
   SweepEnd end{.status = ExitStatus::kInterrupted, .stage = "without-faults"};
   if (const absl::Status started = pool.Start(0); !started.ok()) end.status = Refuse(started, console);
   WorkerPool::Ended ended;
-  while (!pool.idle() && !Interrupted()) pool.WaitOne(&ended);
+  StatusLine progress(console);
+  for (int seconds = 1; !pool.idle() && !Interrupted(); ++seconds) {
+    if (!pool.WaitOne(&ended, std::chrono::seconds(1)))
+      progress.ShowOrLog(Concat("Running without faults: ", seconds, " s"));
+  }
+  progress.Clear();
   if (end.status == ExitStatus::kUsage || Interrupted()) return end;
   const absl::StatusOr<Json> result = ParseJson(ended.line);
   end.status = result.ok() ? static_cast<ExitStatus>(result->Find("status")->AsInt()) : ExitStatus::kBug;
@@ -159,13 +199,17 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& 
     console.Print("A run without faults is valid. Starting the sweep.\n\n");
     return end;
   }
+  const absl::StatusOr<RunRecord> record = ReadRecord(BehindLink(LatestIn(line.options.place.store)));
+  if (end.status == ExitStatus::kInvalid && record.ok() && !known.FileOf(record->result).empty()) {
+    console.Print("A run without faults has a known failure. Starting the sweep.\n\n");
+    return {};
+  }
   Console report = console;
   if (end.status == ExitStatus::kUsage) report.out = console.err;
   if (result.ok()) report.PrintRaw(WithoutNotes(result->Find("output")->AsString()));
   if (end.status == ExitStatus::kInvalid || end.status == ExitStatus::kUnknown) {
     AddLatestFailure(line.options.place.store, line.options.run.config, &end);
   }
-  const absl::StatusOr<RunRecord> record = ReadRecord(BehindLink(LatestIn(line.options.place.store)));
   if (end.status == ExitStatus::kInvalid && record.ok() && record->result.operations == 0) {
     console.Print("\nThe system did not start, so neither did the sweep.\n");
   } else if (end.status == ExitStatus::kInvalid) {
@@ -179,35 +223,19 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& 
   return end;
 }
 
-void ShrinkAndExplain(const SweepOptions& options, const Console& console, SweepEnd* end) {
+void ShrinkAndExplain(const SweepOptions& options, bool saves, const Console& console, SweepEnd* end) {
   if (end->status != ExitStatus::kInvalid || end->first_invalid.empty()) return;
   console.Print("\n");
-  end->status = RunCommand({"shrink", end->first_invalid, "--no-timeline", "--store", options.place.store, "--jobs",
+  std::string saved;
+  const auto on_stored = [&](const std::string& run) {
+    end->shrunk = run;
+    if (saves) saved = Concat("\n", SaveAsRegressionTest(options, console, end));
+  };
+  end->status = ShrinkWith({end->first_invalid, "--no-timeline", "--store", options.place.store, "--jobs",
                             Concat(options.pool.count()), "--time-budget", Concat(options.shrink_budget.ns(), "ns")},
-                           console);
-  if (end->status != ExitStatus::kInvalid) return;
-  end->shrunk = BehindLink(LatestIn(options.place.store));
-  RunCommand({"explain", end->shrunk}, console);
-}
-
-void SaveAsRegressionTest(const SweepOptions& options, const Console& console, SweepEnd* end) {
-  if (end->shrunk.empty()) return;
-  const absl::StatusOr<RunRecord> found = ReadRecord(end->first_invalid);
-  if (!found.ok()) return console.Complain(found.status());
-  // The digest is that of the run before shrinking, which does not depend on the speed of the machine.
-  constexpr size_t kDigestCharacters = 8;
-  const std::string path =
-      Concat("seeds/", found->result.failure.anomaly, "-", found->result.digest.substr(0, kDigestCharacters), ".json");
-  Words save = {"save", end->shrunk, path, "--regression", "--jobs", Concat(options.pool.count())};
-  // With so little time for shrinking, the user wants a quick answer, and variants of the large run are slow.
-  if (options.shrink_budget < Seconds(1)) save.insert(save.end(), {"--nearby", "0"});
-  console.Print("\n");
-  if (Exists(path)) {
-    console.Print(Concat("This failure is already saved as ", EscapeForTerminal(path), ".\n"));
-  } else if (RunCommand(save, console) != ExitStatus::kValid) {
-    return;
-  }
-  end->seed_file = path;
+                           on_stored, console);
+  if (end->status == ExitStatus::kInvalid && !end->shrunk.empty()) RunCommand({"explain", end->shrunk}, console);
+  console.PrintRaw(saved);
 }
 
 }  // namespace gyre

@@ -9,6 +9,7 @@
 #include "tools/base/command_line.h"
 #include "tools/base/console.h"
 #include "tools/base/exit_status.h"
+#include "tools/cli/known_failures.h"
 #include "tools/resolve/old_version.h"
 #include "tools/search/sweep/sweep_options.h"
 
@@ -26,6 +27,8 @@ struct SweepEnd {
   std::string first_invalid = {};  // a run directory
   std::string shrunk = {};         // a run directory
   std::string seed_file = {};
+  std::vector<std::string> known = {};  // seed files that still fail
+  Json seeds = {};                      // which ones ran
 
   void AddFailure(const SweepOutcome& outcome);
   // The line of --json.
@@ -38,11 +41,10 @@ absl::Status ResolveSweep(CommandLine<SweepOptions>* line);
 // The version of --against, if there is one. REQUIRES: ResolveSweep has succeeded.
 absl::StatusOr<std::optional<OldVersion>> OldVersionOf(CommandLine<SweepOptions>* line);
 
-// Runs `gyre test` with the sweep's options, except for its faults. Prints the report only if the run is not valid.
-SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& console);
+// Runs `gyre test` with the sweep's options, except for its faults. Prints the report only for a new problem.
+SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const KnownFailures& known, const Console& console);
 
-// Both do nothing unless the previous step has left a run in `end`.
-void ShrinkAndExplain(const SweepOptions& options, const Console& console, SweepEnd* end);
-void SaveAsRegressionTest(const SweepOptions& options, const Console& console, SweepEnd* end);
+// Does nothing unless the sweep has left a run in `end`. With `saves`, the smaller run becomes a regression test.
+void ShrinkAndExplain(const SweepOptions& options, bool saves, const Console& console, SweepEnd* end);
 
 }  // namespace gyre

@@ -86,6 +86,7 @@ void SweepReport::Add(const SweepOutcome& outcome) {
       group.replay = outcome.replay;
       group.command = outcome.command;
       group.drawn = outcome.drawn;
+      group.is_known = !outcome.saved_as.empty();
     }
   }
   if (!keep_all_) return;
@@ -144,7 +145,7 @@ std::string SweepReport::Summary() const {
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
     for (const auto& [name, group] : *groups) {
       absl::StrAppendFormat(&out, "\n  %s%s, %s, for example seed %s%s: %s\n    %s\n", ShortName(name),
-                            since, Counted(group.count, "seed"), ToString(group.first_seed),
+                            group.is_known ? ", known" : since, Counted(group.count, "seed"), ToString(group.first_seed),
                             With(group.drawn), TextAfter(name, group.text), group.replay);
     }
   }

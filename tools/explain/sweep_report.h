@@ -57,6 +57,7 @@ class SweepReport {
     std::string replay;
     std::string command;
     std::string drawn;
+    bool is_known = false;
   };
   struct Case {
     Seed seed;

@@ -1,5 +1,5 @@
 sweep_lib = static_library('sweep',
-  'baseline.cc', 'db.cc', 'doublecheck.cc', 'line_coverage.cc', 'outcome.cc',
+  'baseline.cc', 'bookmark.cc', 'db.cc', 'doublecheck.cc', 'line_coverage.cc', 'outcome.cc',
   'program_files.cc',
   'read_files.cc', 'record.cc', 'shared_starts.cc', 'slurm.cc', 'variation.cc', 'varied_runs.cc',
   kwargs: tool_code, dependencies: [store, sqlite])

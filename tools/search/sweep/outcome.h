@@ -37,6 +37,7 @@ struct SweepOutcome {
   int64_t rules = kRules;          // the rules version of the run
   std::optional<SeedEnd> against;  // with the old program
   Json files = {};                 // files that no earlier seed read (read_files.h), or null
+  std::string saved_as = {};       // the seed file that already has the failure
 };
 inline Seed SeedOf(const SweepOutcome& outcome) { return {outcome.seed, outcome.summary.is_varied}; }
 

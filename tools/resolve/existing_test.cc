@@ -13,6 +13,7 @@
 #include "tools/base/console.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
+#include "tools/resolve/shell_line.h"
 #include "tools/run/containers.h"
 
 namespace gyre {
@@ -39,7 +40,13 @@ std::string FreeName(const RunConfig& run) {
 }
 
 absl::StatusOr<NodeCommand> ParseClient(const std::string& typed, const RunConfig& run) {
-  return ParseNodeCommand("--client", NamesANode(typed, run) ? typed : Concat(FreeName(run), "=", typed));
+  const std::string text = NamesANode(typed, run) ? typed : Concat(FreeName(run), "=", typed);
+  const std::string line = text.substr(text.find('=') + 1);
+  absl::StatusOr<NodeCommand> command = ParseNodeCommand("--client", text);
+  if (!command.ok() || !ShellScriptOf(line, {}).has_value()) return command;
+  command->variables.clear();
+  command->words = {kSystemShell, "-c", line};
+  return command;
 }
 
 }  // namespace

@@ -119,9 +119,10 @@ def failure_is_the_planted_bug(report: Done, case: Case) -> bool:
 
 
 @law
-def junit_matches_status(report: Path, done: Done) -> bool:
-    """The JUnit report has a failure if and only if the command found one."""
-    return report.exists() and bool(ElementTree.parse(report).findall(".//failure")) == (done.status == 1)
+def junit_matches_status(report: Path, done: Done, results: list[Json]) -> bool:
+    """The JUnit report has a failure if and only if the command found one, or a seed has no verdict."""
+    has_problem = done.status == 1 or any(result["valid"] == "unknown" for result in results)
+    return report.exists() and bool(ElementTree.parse(report).findall(".//failure")) == has_problem
 
 
 @law

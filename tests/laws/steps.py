@@ -79,7 +79,7 @@ def search(user: User) -> tuple[Done, Json]:
         results = [json.loads(line) for line in out.read_text().splitlines()]
     user.check(law_book.status_matches_verdicts, done, results)
     if "--junit" in case["report"]:
-        user.check(law_book.junit_matches_status, done.cwd / "junit.xml", done)
+        user.check(law_book.junit_matches_status, done.cwd / "junit.xml", done, results)
     if "--db" in case["report"]:
         user.expect("gyre sweep failures seeds.db", *((1,) if done.status == 1 else (0, 2)))
     return done, max(results, key=lambda result: (fails(result), bool(result["store"]), result["seed"]))
@@ -133,7 +133,8 @@ def save(user: User) -> None:
     done = user.expect(f"gyre save --nearby 1 {quote(user.subject)} seeds/bug.json", 0)
     saved = user.read("seeds/bug.json")
     user.check(law_book.failure_is_kept, user.result, saved["result"])
-    if fails(user.result):
+    # Without git, nothing shows that a compose file may be shared.
+    if fails(user.result) and not (user.case["git"] == "none" and user.case["kind"].startswith("compose")):
         story = saved.get("story") or ""
         user.check(law_book.story_says_what_failed, story, user.result, user.case, show=f"story: {story!r}")
     user.subject, user.result, user.has_packed_files = "seeds/bug.json", saved["result"], False

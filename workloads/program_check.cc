@@ -129,8 +129,20 @@ absl::StatusOr<Verdict> CheckInvariantsOfAllPhases(WorkloadProgram& program, con
                                                    std::vector<UserCall> calls, const CheckOptions& options) {
   const auto recovery =
       std::ranges::find_if(calls, [&](const UserCall& call) { return history[call.invoke].recovery; });
-  if (recovery == calls.end() || std::ranges::none_of(history.ops(), &Op::final)) {
-    return CheckInvariants(program, history, calls, options);
+  if (recovery == calls.end()) return CheckInvariants(program, history, calls, options);
+  // A violation need not name its operations, so only a second check shows in which phase it lies.
+  const auto in_recovery = [](absl::StatusOr<Verdict> verdict) {
+    if (verdict.ok()) verdict->anomalies[0].witness.Set("in-recovery", true);
+    return verdict;
+  };
+  if (std::ranges::none_of(history.ops(), &Op::final)) {
+    absl::StatusOr<Verdict> whole = CheckInvariants(program, history, calls, options);
+    if (!whole.ok() || whole->anomalies.empty() || !whole->anomalies[0].witness.Find("ops")->AsArray().empty())
+      return whole;
+    const absl::StatusOr<Verdict> early = CheckInvariants(program, history, {calls.begin(), recovery}, options);
+    if (absl::Status restarted = early.ok() ? absl::OkStatus() : program.Restart(); !restarted.ok()) return restarted;
+    const bool is_early = early.ok() && !early->anomalies.empty();
+    return is_early ? early : in_recovery(whole);
   }
   absl::StatusOr<Verdict> before = CheckInvariants(program, history, {calls.begin(), recovery}, options);
   if (!before.ok() || before->valid == Validity::kInvalid || !program.description().checks) return before;
@@ -144,7 +156,7 @@ absl::StatusOr<Verdict> CheckInvariantsOfAllPhases(WorkloadProgram& program, con
   if (absl::Status restarted = control.ok() ? absl::OkStatus() : program.Restart(); !restarted.ok()) return restarted;
   if (!control.ok() || control->valid == Validity::kInvalid) return before;
   absl::StatusOr<Verdict> whole = CheckInvariants(program, history, calls, options);
-  return whole.ok() && whole->valid != Validity::kInvalid ? before : whole;
+  return whole.ok() && whole->valid != Validity::kInvalid ? before : in_recovery(whole);
 }
 
 absl::StatusOr<Verdict> CheckWithBuiltIn(const WorkloadDescription& description, const History& history,

@@ -115,13 +115,22 @@ class CommandNode : public Node {
     is_cut_ = true;
   }
 
+  // A repeated client keeps the failures of its earlier runs.
+  void AddFailures(const NodeDeath& death, TestResults results) const {
+    if (is_cut_ || death.by_signal || death.code > kStatusOfSignals) results.counted.reset();
+    TestResults& all = tests_.results;
+    if (all.failures.empty()) {
+      all = std::move(results);
+      return;
+    }
+    all.failures.insert(all.failures.end(), results.failures.begin(), results.failures.end());
+    all.counted = all.counted && results.counted ? std::optional(*all.counted + *results.counted) : std::nullopt;
+  }
+
   // Includes a digest of all output, so that the run's digest covers the output.
   Json AnswerFor(const NodeDeath& death, std::vector<std::string> reports) const {
     for (std::string& report : reports) MakePathsRelative(&report);
-    if (tests_.lists_failures && (death.by_signal || death.code != 0)) {
-      tests_.results = ReadTestResults(tail_, reports);
-      if (is_cut_ || death.by_signal || death.code > kStatusOfSignals) tests_.results.counted.reset();
-    }
+    if (death.by_signal || death.code != 0) AddFailures(death, ReadTestResults(tail_, reports));
     const bool may_be_empty = !death.by_signal && std::ranges::count(kStatusesOfNoTests, death.code) > 0;
     if (!is_cut_ && may_be_empty && ReportsNoTests(tail_, reports)) tests_.ran_no_test = true;
     if (!is_cut_ && !death.by_signal && death.code == 1 && RejectsEmptySelection(tail_, reports))

@@ -11,8 +11,8 @@ namespace gyre {
 
 // The tests that the command's output reports.
 struct TestsOfCommand {
-  bool lists_failures = false;  // an input: keep enough output to fill `results`
-  TestResults results = {};     // of the last run that failed
+  bool lists_failures = false;  // an input: keep long output, to find all failures
+  TestResults results = {};     // of the runs that failed
   TestList list = {};           // of the last run
   bool ran_no_test = false;     // a run's test runner reported that no test ran
 };

@@ -12,6 +12,7 @@
 #include "sim/base/file.h"
 #include "sim/test_output/runner_commands.h"
 #include "sim/test_output/single_test.h"
+#include "sim/test_output/test_list.h"
 
 namespace gyre {
 namespace {
@@ -273,6 +274,28 @@ TEST_CASE("a plain script's failure is its last line that is not a summary") {
   for (const Row& row : rows) {
     CAPTURE(std::string(row.output));
     CHECK(FindTestFailure(row.output) == TestFailure{"", row.assertion, row.signature});
+  }
+}
+
+TEST_CASE("failures that a runner tolerates") {
+  const std::string two_tests =
+      R"(<testsuite><testcase classname="t" name="a"/><testcase classname="t" name="b"/></testsuite>)";
+  const struct {
+    std::string output, report;
+    std::vector<std::string> tolerated;
+  } rows[] = {
+      {"t.py ..   [100%]\n2 passed in 0.1s\n", two_tests, {}},
+      {"t.py .R.   [100%]\n2 passed, 1 rerun in 0.1s\n", two_tests, {"t.b"}},
+      {"t.py::a RERUN   [ 50%]\n2 passed, 1 rerun in 0.1s\n", two_tests, {"t.py::a"}},
+      {"2 passed, 1 rerun in 0.1s\n", two_tests, {""}},
+      {"", R"(<testcase name="a"><skipped type="pytest.xfail"/></testcase>)", {"a"}},
+      {"", R"(<testcase name="a"><flakyFailure/></testcase>)", {"a"}},
+      {"", R"({"fullName": "a", "status": "passed", "invocations": 2})", {"a"}},
+      {"", R"({"fullName": "a", "status": "passed", "invocations": 1, "failing": false})", {}},
+  };
+  for (const auto& row : rows) {
+    CAPTURE(row.output + row.report);
+    CHECK(ListTests(row.output, {row.report}).tolerated == row.tolerated);
   }
 }
 

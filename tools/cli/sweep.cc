@@ -596,7 +596,7 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   end.known = known.files();
   if (!end.known.empty()) end.status = Worst(end.status, ExitStatus::kInvalid);
   if (!end.known.empty() && end.status == ExitStatus::kInvalid && end.first_invalid.empty()) {
-    console.Print("\nOnly known failures were found. They can hide other bugs, so fix them and sweep again.\n");
+    console.Print("\nOnly known failures were found. They can hide other bugs, so fix them, or add --swarm to leave out some kinds of fault.\n");
   }
   if (!ChangedInput().empty()) end.status = ExitStatus::kUsage;
   if (options.json) console.PrintLines(end.JsonLine());

@@ -111,7 +111,7 @@ ExitStatus SweepReport::status() const {
 
 std::string SweepReport::Progress() const {
   const std::string covered = coverage_.Text();
-  return Concat(failures_, " failures in ", groups_.size(), " groups", covered.empty() ? "" : "; ", covered);
+  return Concat(Counted(failures_, "failure"), " in ", Counted(groups_.size(), "group"), covered.empty() ? "" : "; ", covered);
 }
 
 std::string SweepReport::Summary() const {

@@ -75,8 +75,8 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.virtual_time = Duration(result.simulation.end.ns());
   summary.wall_seconds = result.wall_seconds;
   const std::vector<int64_t> named = OperationsOfFailure(result);
-  summary.in_recovery =
-      !named.empty() && std::cmp_greater_equal(named.back(), StartOfRecovery(result.simulation.history));
+  const Anomaly* anomaly = FirstProblemOf(result).anomaly;
+  summary.in_recovery = named.empty() ? anomaly != nullptr && anomaly->witness.Find("in-recovery") != nullptr : std::cmp_greater_equal(named.back(), StartOfRecovery(result.simulation.history));
   for (const Op& op : result.simulation.history.ops()) {
     if (op.type == OpType::kInvoke && op.process != kNemesis && (!op.recovery || summary.in_recovery))
       ++summary.operations;
@@ -172,7 +172,8 @@ FailureMatch MatchOf(const Failure& saved, const RunSummary& run, bool is_edited
   if (run.valid != Validity::kInvalid) return FailureMatch::kOther;
   const FailureMatch match = Compare(saved, run.failure, is_edited);
   const std::string& test = saved.listed_test.empty() ? saved.test : saved.listed_test;
-  const bool has_test = !test.empty() && TestList{run.failed_tests.names}.HasRun(test);
+  // After a crash, any test may fail.
+  const bool has_test = !test.empty() && run.failure.symptom.empty() && TestList{run.failed_tests.names}.HasRun(test);
   return match == FailureMatch::kOther && has_test ? FailureMatch::kSameTest : match;
 }
 

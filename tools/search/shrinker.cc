@@ -110,8 +110,8 @@ absl::Status Shrinker::Begin(const RunSummary* recorded, const std::string& test
     if (step.is_main_operation()) best_.time_limit = std::max(best_.time_limit, step.to);
   }
   // The operations of the recovery check cannot be removed, so they must not become the witness.
-  best_.candidate.skips_recovery_check =
-      trial_.witness.operations.empty() ? shows_in_main_phase() : !trial_.summary.in_recovery;
+  const bool knows_phase = !trial_.witness.operations.empty() || failure_.failure.anomaly == "invariant-violated";
+  best_.candidate.skips_recovery_check = knows_phase ? !trial_.summary.in_recovery : shows_in_main_phase();
   return absl::OkStatus();
 }
 

@@ -24,6 +24,13 @@ bool DidFarLess(const Recorded& recorded, const RunRecord& replay) {
   return is_of_script && 3 * CallsOfScript(replay, failure) < 2 * CallsOfScript(recorded.record, failure);
 }
 
+bool IsOtherBug(const Failure& saved, const RunSummary& run) {
+  const Failure& now = run.failure;
+  if (run.in_recovery && (!now.subject.empty() || !now.place.empty())) return true;
+  return !saved.test.empty() && !now.test.empty() && run.failed_tests.is_complete &&
+         MatchOf(saved, run, true) == FailureMatch::kOther;
+}
+
 }  // namespace
 
 ScenarioRun ScenarioRunOf(const Recorded& recorded, const RunRecord& replay, const RunResult& result,
@@ -35,6 +42,8 @@ ScenarioRun ScenarioRunOf(const Recorded& recorded, const RunRecord& replay, con
     return {summary, kDecided};
   }
   if (summary.valid == Validity::kValid) return {summary, kPasses, DidFarLess(recorded, replay)};
+  if (summary.valid == Validity::kInvalid && IsOtherBug(recorded.failure->identity, summary))
+    return {summary, kOtherBug};
   const bool has_doubt = std::ranges::any_of(result.simulation.findings, &RunFinding::casts_doubt);
   return {summary, summary.valid == Validity::kUnknown && !has_doubt ? kChecksNothing : kOtherProblem};
 }
@@ -48,6 +57,7 @@ RunSummary ReplayVerdict::Applied(RunSummary shown) const {
 }
 
 bool NeedsSearch(const ScenarioRun& run, bool is_for_bisect) {
+  if (run.end == ScenarioRun::End::kOtherBug) return true;
   return run.end != ScenarioRun::End::kDecided && (run.summary.valid != Validity::kInvalid || is_for_bisect);
 }
 
@@ -65,12 +75,17 @@ ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, con
   if (Interrupted()) return {alone};
   if (run.did_less) search.doubt = "the command did far less than in the saved run, so it may have skipped its check";
   if (search.same.has_value()) return {kStillFails, search, search.same};
-  if (run.end == ScenarioRun::End::kOtherProblem) return {alone, search};
+  if (run.end == ScenarioRun::End::kOtherProblem || (alone == kFailsDifferently && !search.passing))
+    return {alone, search};
   // Many commits of a history have other bugs, and git cannot bisect if it must skip them all.
   if (search.is_in_saved_test || (search.is_decisive && !options.is_for_bisect))
     return {kFailsDifferently, search, search.different};
   if (!search.not_exercised.empty()) return {kNotExercised, search};
-  if (run.end == ScenarioRun::End::kChecksNothing && search.passing) return {kPasses, search, search.passing};
+  if (run.end == ScenarioRun::End::kOtherBug) {
+    search.different = {.summary = replay, .config = config, .name = "the saved run"};
+    search.doubt = kMayBeHidden;
+  }
+  if (run.end != ScenarioRun::End::kPasses && search.passing) return {kPasses, search, search.passing};
   return {alone, search};
 }
 

@@ -16,6 +16,7 @@ struct ScenarioRun {
     kDecided,        // nothing has changed, there is no saved failure, or the run shows it
     kPasses,         // although the recorded run failed
     kChecksNothing,  // it ended normally, but its few operations gave the checkers nothing to check
+    kOtherBug,       // only other tests fail, or another of the user's checks during the recovery check
     kOtherProblem,   // it fails differently, or is unknown for another reason
   };
 

@@ -266,7 +266,7 @@ class FailureSearch {
 
   std::string WhyWeak() const {
     const uint64_t seeds = is_command_ ? search_.passed : search_.fresh_passed;
-    if (search_.different.has_value()) return "the other failure may hide the saved one";
+    if (search_.different.has_value()) return kMayBeHidden;
     if (is_cut_short_) return "time ran out";
     if (search_.uses_proof) return saved_.fixed->is_weak ? "the recorded proof of the fix is weak" : "";
     if (seeds < FreshSeedsNeeded(config_.found_by, 1))

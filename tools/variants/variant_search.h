@@ -14,6 +14,8 @@
 
 namespace gyre {
 
+inline constexpr char kMayBeHidden[] = "the other failure may hide the saved one";
+
 struct VariantSearch {
   std::optional<VariantRun> same;       // has the saved failure
   std::optional<VariantRun> different;  // the most telling run that fails in another way

@@ -133,8 +133,8 @@ def save(user: User) -> None:
     done = user.expect(f"gyre save --nearby 1 {quote(user.subject)} seeds/bug.json", 0)
     saved = user.read("seeds/bug.json")
     user.check(law_book.failure_is_kept, user.result, saved["result"])
-    # Without git, nothing shows that a compose file may be shared.
-    if fails(user.result) and not (user.case["git"] == "none" and user.case["kind"].startswith("compose")):
+    # Without git, nothing shows that a file of settings may be shared. gyre must then say why it quotes nothing.
+    if fails(user.result) and not (user.case["git"] == "none" and "does not quote the failure" in done.output):
         story = saved.get("story") or ""
         user.check(law_book.story_says_what_failed, story, user.result, user.case, show=f"story: {story!r}")
     user.subject, user.result, user.has_packed_files = "seeds/bug.json", saved["result"], False

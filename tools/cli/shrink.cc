@@ -82,7 +82,7 @@ Json TalliesToJson(const std::vector<PassTally>& tallies) {
 
 class ShrinkRun {
  public:
-  ShrinkRun(const CommandLine<ShrinkOptions>& line, const Console& console, ShrunkHandler on_stored = nullptr) : line_(line), console_(console), on_stored_(std::move(on_stored)) {}
+  ShrinkRun(const CommandLine<ShrinkOptions>& line, const Console& console, ShrinkStep step = {}) : line_(line), console_(console), step_(std::move(step)) {}
 
   ExitStatus RunAll() {
     const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
@@ -105,6 +105,7 @@ class ShrinkRun {
     trials.describe = Describe;
     if (uses_snapshots_) trials.ShareStarts(recorded->record.result);
     Shrinker shrinker(*config, &trials);
+    shrinker.keeps_subject = step_.keeps_subject;
     shrinker.after_pass = [&](const RunSize& before) {
       progress_.Clear();
       console_.Print(ChangesOfSize(before, shrinker.size()));
@@ -216,7 +217,7 @@ class ShrinkRun {
     const absl::Status latest = PointLatest(line_.options.place.store, *path);
     if (!latest.ok()) console_.Complain(latest);
     const bool was_interrupted = Interrupted();
-    if (on_stored_) on_stored_(*path);
+    step_.on_stored(*path);
     // With so little time, the user wants a quick answer.
     if (line_.options.search.time_budget >= Seconds(1) && !was_interrupted) {
       progress_.Show("Comparing the run with runs that pass");
@@ -242,7 +243,7 @@ class ShrinkRun {
 
   const CommandLine<ShrinkOptions>& line_;
   const Console& console_;
-  const ShrunkHandler on_stored_;
+  const ShrinkStep step_;
   bool has_failed_ = false;  // when it was recorded
   StatusLine progress_{console_};
   bool uses_snapshots_ = !line_.options.snapshots.is_off;
@@ -269,9 +270,9 @@ const Subcommand<ShrinkOptions> kShrinkCommand(
 
 }  // namespace
 
-ExitStatus ShrinkWith(const Words& words, const ShrunkHandler& on_stored, const Console& console) {
+ExitStatus ShrinkWith(const Words& words, const ShrinkStep& step, const Console& console) {
   const absl::StatusOr<CommandLine<ShrinkOptions>> line = ParseCommandLine<ShrinkOptions>("shrink", words);
-  return line.ok() ? ShrinkRun(*line, console, on_stored).RunAll() : Refuse(line.status(), console);
+  return line.ok() ? ShrinkRun(*line, console, step).RunAll() : Refuse(line.status(), console);
 }
 
 }  // namespace gyre

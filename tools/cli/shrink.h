@@ -8,10 +8,13 @@
 
 namespace gyre {
 
-// Gets the directory of the smaller run, before the extra runs for its report.
-using ShrunkHandler = std::function<void(const std::string& run)>;
+struct ShrinkStep {
+  bool keeps_subject = false;  // as in Shrinker
+  // Gets the directory of the smaller run, before the extra runs for its report.
+  std::function<void(const std::string& run)> on_stored = [](const std::string&) {};
+};
 
 // `words` are the arguments of `gyre shrink`.
-ExitStatus ShrinkWith(const Words& words, const ShrunkHandler& on_stored, const Console& console);
+ExitStatus ShrinkWith(const Words& words, const ShrinkStep& step, const Console& console);
 
 }  // namespace gyre

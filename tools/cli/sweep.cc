@@ -592,8 +592,8 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   const KnownFailures known = takes_all_steps && !old->has_value() ? KnownFailures::Of(options.run.config, options.pool, console) : KnownFailures();
   SweepEnd end = takes_all_steps ? RunWithoutFaults(line, known, console) : SweepEnd();
   if (end.status == ExitStatus::kValid) end = Sweep(options, line.typed, *runs, known, *old, console).RunAll(resumes);
-  if (options.shrink) ShrinkAndExplain(options, takes_all_steps, console, &end);
   end.known = known.files();
+  if (options.shrink) ShrinkAndExplain(options, takes_all_steps, console, &end);
   if (!end.known.empty()) end.status = Worst(end.status, ExitStatus::kInvalid);
   if (!end.known.empty() && end.status == ExitStatus::kInvalid && end.first_invalid.empty()) {
     console.Print("\nOnly known failures were found. They can hide other bugs, so fix them, or add --swarm to leave out some kinds of fault.\n");

@@ -1,5 +1,6 @@
 #include "tools/cli/sweep_steps.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -70,8 +71,10 @@ std::string SaveAsRegressionTest(const SweepOptions& options, const Console& con
   if (!found.ok()) return Concat(found.status().message(), "\n");
   // The digest is that of the run before shrinking, which does not depend on the speed of the machine.
   constexpr size_t kDigestCharacters = 8;
-  const std::string path = Concat(kSeedsDirectory, "/", found->result.failure.anomaly, "-",
-                                  found->result.digest.substr(0, kDigestCharacters), ".json");
+  std::string path = Concat(kSeedsDirectory, "/", found->result.failure.anomaly, "-",
+                            found->result.digest.substr(0, kDigestCharacters), ".json");
+  // One run can have two bugs.
+  while (std::ranges::count(end->known, path) > 0) path.insert(path.rfind('.'), "-2");
   Words save = {"save", end->shrunk, path, "--regression", "--jobs", Concat(options.pool.count())};
   // The user wants a quick answer, and variants of a large run are slow.
   if (TakeInterrupt() || options.shrink_budget < Seconds(1)) save.insert(save.end(), {"--nearby", "0"});
@@ -231,9 +234,10 @@ void ShrinkAndExplain(const SweepOptions& options, bool saves, const Console& co
     end->shrunk = run;
     if (saves) saved = Concat("\n", SaveAsRegressionTest(options, console, end));
   };
+  // A new failure must not shrink to a known one.
   end->status = ShrinkWith({end->first_invalid, "--no-timeline", "--store", options.place.store, "--jobs",
                             Concat(options.pool.count()), "--time-budget", Concat(options.shrink_budget.ns(), "ns")},
-                           on_stored, console);
+                           {!end->known.empty(), on_stored}, console);
   if (end->status == ExitStatus::kInvalid && !end->shrunk.empty()) RunCommand({"explain", end->shrunk}, console);
   console.PrintRaw(saved);
 }

@@ -96,7 +96,7 @@ absl::Status Shrinker::Begin(const RunSummary* recorded, const std::string& test
   if (absl::Status status = CheckSearchable(recorded, trial->summary, "shrink"); !status.ok()) return status;
   given_ = best_;
   failure_ = FailureGate::Of(trial->summary, test);
-  failure_.failure.witness.clear();  // its other operations may have bugs of their own
+  if (keeps_subject) failure_.failure.witness.clear();
   if (IsCertainAnomaly(failure_.failure.anomaly) && !HasUsersTest(best_)) failure_ = failure_.AtAnyTime();
   Accept(best_, *std::move(trial));
   original_size_ = size_;

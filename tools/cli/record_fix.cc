@@ -56,7 +56,7 @@ std::optional<ExitStatus> RecordFix(const std::string& path, const std::string& 
   const absl::StatusOr<StoredRun> run = RunAndWrite(seed->config, run_options);
   Unpin();
   if (!run.ok() || !CompareDigests(recorded.record, "", run->record, "", false).has_edits) return std::nullopt;
-  options.fixed_files = 0;
+  options.is_for_proof = true;
   const ReplayVerdict verdict = JudgeInCheckout(
       recorded, seed->config, ScenarioRunOf(recorded, run->record, run->result, true), options, {}, console);
   if (Interrupted()) return StatusOfInterrupt();

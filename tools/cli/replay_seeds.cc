@@ -189,14 +189,15 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
 
 void CountFixedFiles(const std::vector<std::string>& paths, VariantSearchOptions* options) {
   std::set<std::pair<std::string, Words>> tests;
-  options->fixed_files = 0;
+  size_t files = 0;
   for (const std::string& path : paths) {
     const absl::StatusOr<SeedFile> seed = ReadSeedFile(path);
     if (!seed.ok() || !seed->failure || !seed->failure->fixed) continue;
-    ++options->fixed_files;
+    ++files;
     const FoundBy& by = seed->record.config.found_by;
     tests.emplace(Concat(by.test, by.without_faults ? " without faults" : ""), by.words);
   }
+  options->fixed_files = std::max<size_t>(files, 1);
   options->fixed_tests = std::max<size_t>(tests.size(), 1);
 }
 

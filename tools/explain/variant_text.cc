@@ -47,7 +47,7 @@ std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved) {
     text += Concat(" (", saved.failing.size(), " of ", saved.variants, " failed before the change)");
   if (search.pauses.runs > 0) text += Concat(", ", Counted(search.pauses.runs, "run"), " with moved pauses");
   if (search.other_faults > 0) text += Concat(", ", Counted(search.other_faults, "run"), " with other faults");
-  if (search.fresh > 0) text += Concat(", ", Counted(search.fresh, "fresh seed"));
+  if (search.fresh > 0) text += Concat(search.has_original ? ", " : " or ", Counted(search.fresh, "fresh seed"));
   if (search.has_original) text += " or the run before shrinking";
   if (!search.different.has_value()) return text + ".";
   return Concat(text, ". But ", search.different->name,
@@ -61,6 +61,7 @@ std::string EvidenceOf(const VariantSearch& search, const RunConfig& config) {
   if (search.doubt.empty() && search.uses_proof)
     return "The replay passes. The search was short, because the file records the fix.\n";
   if (search.doubt.empty()) return "The replay passes: it exercised the saved failure, and no run failed.\n";
+  if (search.uses_proof) return Concat("This pass is weak evidence: ", EscapeForTerminal(search.doubt), ".\n");
   return Concat("This pass is weak evidence: ", EscapeForTerminal(search.doubt),
                 ".\nTo strengthen it, sweep: ", SweepFor(config), "\n");
 }
@@ -132,12 +133,13 @@ std::string DescribeVerdict(const ReplayVerdict& verdict, const SavedFailure& sa
 }
 
 std::string AdviceToRecordFix(const ReplayVerdict& verdict, const Recorded& recorded, const std::string& path) {
-  if (verdict.answer != ReplayAnswer::kPasses || !verdict.search || !recorded.expect || recorded.failure->fixed)
-    return "";
+  if (verdict.answer != ReplayAnswer::kPasses || !verdict.search || !recorded.expect) return "";
   const std::string command = Concat(ProgramName(), " save --update ", EscapeForTerminal(ShellWord(path)), "\n");
   if (recorded.expect->valid != Validity::kValid)
     return Concat("If the bug is fixed, keep this file as a test: ", command);
-  return verdict.search->doubt.empty() ? Concat("To make later replays cheap, record the fix: ", command) : "";
+  if (verdict.search->different.has_value()) return "";
+  if (!recorded.failure->fixed) return Concat("To make later replays cheap, record the fix: ", command);
+  return recorded.failure->fixed->is_weak ? Concat("To prove the fix again: ", command) : "";
 }
 
 void AddToJson(const ReplayVerdict& verdict, const Recorded& recorded, const RunConfig& config,

@@ -203,11 +203,12 @@ class FailureSearch {
 
   void RunFreshSeeds() {
     constexpr double kLongestSearchSeconds = 900;  // only guards against a run that hangs
-    constexpr FreshSeeds::Budget kUsualBudget = {5, 120, 20};
+    const FreshSeeds::Budget usual =
+        options_.is_for_proof ? FreshSeeds::Budget{5, 600, 600} : FreshSeeds::Budget{5, 120, 20};
     const double share = kWatchedSeedSeconds / static_cast<double>(options_.fixed_tests);
     const FreshSeeds::Budget budget = search_.uses_proof ? FreshSeeds::Budget{0, share, share}
                                       : options_.count   ? FreshSeeds::Budget()
-                                                         : kUsualBudget;
+                                                         : usual;
     const std::unique_ptr<Trials> trials =
         MakeTrials(options_.count ? Trials::Clock::time_point::max()
                                   : InSeconds(search_.uses_proof ? share : kLongestSearchSeconds));
@@ -328,7 +329,7 @@ VariantSearch SearchOnce(const Recorded& recorded, RunConfig config, const RunSu
 VariantSearch SearchVariants(const Recorded& recorded, const RunConfig& config, const RunSummary& replay,
                              const VariantSearchOptions& options) {
   CHECK(recorded.failure.has_value());
-  if (recorded.failure->fixed && options.fixed_files > 0 && !options.count && !options.is_for_bisect) {
+  if (recorded.failure->fixed && !options.is_for_proof && !options.count && !options.is_for_bisect) {
     VariantSearch search = SearchOnce(recorded, config, replay, options, true);
     // A few runs may miss an operation that still works.
     if (search.not_exercised.empty()) return search;

@@ -41,7 +41,8 @@ struct VariantSearchOptions {
   JobOptions pool;
   std::optional<uint64_t> count;  // of variants, and of fresh seeds; nullopt: from the saved measurements
   bool is_for_bisect = false;
-  // Files with a FixProof share one budget. 0 files: the proof is ignored.
+  bool is_for_proof = false;  // fresh seeds then get more time
+  // Files with a FixProof share one budget.
   size_t fixed_files = 1;
   size_t fixed_tests = 1;
   Describer describe = nullptr;

@@ -140,9 +140,17 @@ absl::StatusOr<std::vector<std::string>> MakeShareable(SeedFile* seed, const Con
   absl::StatusOr<RunConfig> blanked = WithBlanks(WithoutShell(config, unused), blank, BlankForm::kRestorable);
   if (!blanked.ok()) return blanked.status();
   record.config = *std::move(blanked);
-  const bool needs_no_variable = found.ok() && std::ranges::count(is_needed, true) == 0;
-  const std::string file = needs_no_variable ? PrivateFileOf(found->run.record, files.Finish()) : "";
-  const bool may_quote = needs_no_variable && file.empty();
+  // The output may quote a variable that the file stores anyway.
+  bool may_quote = found.ok() && std::ranges::count(is_needed, true) == std::ssize(needed);
+  FileAccesses accesses = files.Finish();
+  if (may_quote && !needed.empty()) {
+    FileAccessRecorder with_variables;
+    may_quote =
+        RunUnstored(WithBlanks(config, BlankOnes(variables, is_needed), BlankForm::kPlain), &with_variables).ok();
+    accesses = with_variables.Finish();
+  }
+  const std::string file = may_quote ? PrivateFileOf(found->run.record, accesses) : "";
+  may_quote = may_quote && file.empty();
   if (!file.empty() && seed->story.empty() && record.result.valid == Validity::kInvalid) {
     *notes += Concat("The seed file does not quote the failure, because the run read the uncommitted file ",
                      ShellWord(file.substr(file.rfind('/') + 1)), ". --story adds a description.\n");

@@ -110,6 +110,8 @@ def allows_fault(case: Case, fault: str) -> bool:
 def allows_report(case: Case, report: str) -> bool:
     if case["first"] == "one-seed":
         return report == ""
+    if report.startswith("--coverage") and "seeds-per-start=2" in case.values["options"]:
+        return False  # coverage cannot use snapshots
     return report not in (("--db seeds.db", "--keep 1", "--stop-after 1") if case.is_a("run") else ("--keep-going",))
 
 

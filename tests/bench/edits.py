@@ -24,6 +24,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from edit_projects import HISTORIES, PROJECTS, Edit, Project
+from second_bugs import second_bug_of
 
 ROOT = Path(__file__).resolve().parents[2]
 COMMITS = 30
@@ -83,8 +84,10 @@ class Checkout:
             self.sh("$GYRE shrink --jobs 1 --time-budget 300", 1)
         (self.path / "store/shrunk").symlink_to((self.path / "store/latest").resolve())
 
-    def edit(self, edits: list[tuple[Edit, object]]) -> None:
+    def edit(self, edits: list[tuple[Edit, object]], second_bug: bool = False) -> None:
         self.sh("git restore --source bug --staged --worktree . && git clean -qfd", 0)
+        if second_bug:
+            edits = [*edits, (second_bug_of(self.project.name, self.path), "{}")]
         for edit, value in edits:
             file = self.path / edit.file
             text = file.read_text() if edit.old else ""
@@ -95,7 +98,10 @@ class Checkout:
         self.sh(self.project.build, 0)
 
     def save(self, gyre: str, name: str) -> Ran:
-        return self.sh(f"rm -f seeds/{name}.json; {gyre} save store/shrunk seeds/{name}.json --regression", 0)
+        """Keeps a seed file that the same binary has saved."""
+        stamp = f"store/{name}.md5"
+        return self.sh(f"md5sum <{gyre} | cmp -s - {stamp} || {{ rm -f {stamp} seeds/{name}.json; "
+                       f"{gyre} save store/shrunk seeds/{name}.json --regression && md5sum <{gyre} >{stamp}; }}", 0)
 
 
 def mark_of(ran: Ran) -> str:
@@ -105,7 +111,7 @@ def mark_of(ran: Ran) -> str:
     return "?" if ran.status != 0 or not variants else "S" if variants["evidence"] == "strong" else "w"
 
 
-def measure_edits(checkout: Checkout, control: str | None) -> dict[str, Any]:
+def measure_edits(checkout: Checkout, control: str | None, second_bug: bool) -> dict[str, Any]:
     project = checkout.project
     saved = checkout.save("$GYRE", "bug")
     seed = json.loads((checkout.path / "seeds/bug.json").read_text())
@@ -113,7 +119,7 @@ def measure_edits(checkout: Checkout, control: str | None) -> dict[str, Any]:
         checkout.save(control, "control")
     replays, controls = [], ""
     for edit in [*project.edits, project.fix]:
-        checkout.edit([(edit, edit.values[0])])
+        checkout.edit([(edit, edit.values[0])], second_bug)
         replays.append(checkout.sh("$GYRE replay seeds/bug.json --jobs 1 --json"))
         if control:
             controls += {0: "-", 1: "1"}.get(checkout.sh(f"{control} replay seeds/control.json --jobs 1").status, "?")
@@ -181,7 +187,9 @@ def main() -> None:
     parser.add_argument("gyre")
     parser.add_argument("projects", nargs="*", help="names (default: all)")
     parser.add_argument("--control", help="another gyre with the same rules, which saves and replays the same runs")
-    parser.add_argument("--histories", action="store_true", help="measure git bisect instead")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--histories", action="store_true", help="measure git bisect instead")
+    mode.add_argument("--second-bug", action="store_true", help="add an unrelated bug to each edit and fix")
     parser.add_argument("--jobs", type=int, default=1, help="projects at a time (default: 1)")
     parser.add_argument("--directory", help="keeps the failures for the next call (default: a temporary directory)")
     args = parser.parse_intermixed_args()
@@ -200,7 +208,7 @@ def main() -> None:
             print("right:", ", ".join(f"{sum(column)} of {len(column)}" for column in zip(*results)))
         else:
             print(f"{'':33} {'ops':>4} {'rate':5} {'contr.':6} edits {'fix':6} runs {'save s':>6} {'edit s':>6} {'fix s':>6}", flush=True)
-            report_edits(list(pool.map(lambda project: measure_edits(checkout(project), control), chosen)))
+            report_edits(list(pool.map(lambda project: measure_edits(checkout(project), control, args.second_bug), chosen)))
 
 
 if __name__ == "__main__":

@@ -188,6 +188,17 @@ class Replays(Case):
                      grep -q failures=2 store/latest/node-logs/* && break; done""")
         self.assertIn("the saved run fails differently", " ".join(self.sh("sed -i s/int/round/ test_tax.py && gyre replay seeds/bug.json --nearby 4").split()))
 
+    @runs.long
+    def test_the_scenario_meets_a_saved_crash(self):
+        self.shop()
+        self.save("gyre test --seed 1")
+        first = json.loads(self.read("seeds/bug.json"))["config"]["operations"][0]
+        crash = f'    assert (body["type"], body.get("n"), body["msg_id"] < 3) != ("{first["f"]}", {first["value"]["n"]}, True)\n'
+        self.write("shop.py", SHOP.replace(": 7", ": 0").replace("    reply =", crash + "    reply ="), 0o755)
+        self.sh("gyre replay seeds/bug.json --nearby 3 --store store", 1)
+        self.sh("gyre save store/latest seeds/crash.json --nearby 0")
+        self.assertEqual(self.json_of("gyre replay seeds/bug.json --nearby 3", 0)["variants"]["evidence"], "weak")
+
     def test_a_script_that_skips_its_check(self):
         self.write("test.sh", '[ "$(od -An -N1 /dev/zero)" = 1 ] || { echo "error: no token"; exit 1; }\n')
         self.save("gyre run --seed 1 -- sh test.sh")

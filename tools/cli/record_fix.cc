@@ -58,7 +58,7 @@ std::optional<ExitStatus> RecordFix(const std::string& path, const std::string& 
   if (!run.ok() || !CompareDigests(recorded.record, "", run->record, "", false).has_edits) return std::nullopt;
   options.is_for_proof = true;
   const ReplayVerdict verdict = JudgeInCheckout(
-      recorded, seed->config, ScenarioRunOf(recorded, run->record, run->result, true), options, {}, console);
+      path, recorded, seed->config, ScenarioRunOf(recorded, run->record, run->result, true), options, {}, console);
   if (Interrupted()) return StatusOfInterrupt();
   SavedFailure failure = *recorded.failure;
   console.Print(DescribeOtherFailure(failure, run->record.result) +

@@ -256,7 +256,7 @@ class Replay {
     const ScenarioRun scenario = ScenarioRunOf(recorded, run.record, run.result, digests.has_changed() && flags_.override_file.empty());
     const bool is_inspected = flags_.look.is_given() || !flags_.strace.empty() || !flags_.keep_files.empty();
     replayed_ = config;
-    verdict_ = JudgeInCheckout(recorded, config, scenario, {flags_.pool, is_inspected ? 0 : flags_.nearby, flags_.bisect}, StackOf(flags_), console_);
+    verdict_ = JudgeInCheckout(place_, recorded, config, scenario, {flags_.pool, is_inspected ? 0 : flags_.nearby, flags_.bisect}, StackOf(flags_), console_);
     if (!verdict_.search.has_value()) return false;
     missed_ = DescribeMissedPauses(PausesMissedBy(recorded.record, run.record, run.result.unmatched_overrides));
     if (!verdict_.deciding.has_value()) return false;

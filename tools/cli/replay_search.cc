@@ -1,5 +1,7 @@
 #include "tools/cli/replay_search.h"
 
+#include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include "sim/base/concat.h"
@@ -14,6 +16,22 @@
 #include "tools/store/store.h"
 
 namespace gyre {
+namespace {
+
+// Whether a seed file of the same test has the failure, and records no fix.
+bool IsSavedBeside(const std::string& path, const FoundBy& test, const RunSummary& run) {
+  const std::string directory = std::filesystem::path(RealPathOf(path)).parent_path();
+  return std::ranges::any_of(ListDirectory(directory).value_or(Words()), [&](const std::string& name) {
+    if (!name.ends_with(".json")) return false;
+    const absl::StatusOr<SeedFile> seed = ReadSeedFile(Concat(directory, "/", name));
+    if (!seed.ok() || !seed->failure.has_value() || seed->failure->fixed.has_value()) return false;
+    const FoundBy& by = seed->record.config.found_by;
+    return by.test == test.test && (!by.test.empty() || by.words == test.words) &&
+           MatchOf(seed->failure->identity, run, true) == FailureMatch::kSame;
+  });
+}
+
+}  // namespace
 
 absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay& stack) {
   absl::StatusOr<Recorded> recorded = IsSeedFile(path) ? ReadRecorded(path) : ReadSeedFile(path).status();
@@ -28,8 +46,9 @@ absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay
   return OpenedSeed{*std::move(recorded), *std::move(config), std::move(notes)};
 }
 
-ReplayVerdict JudgeInCheckout(const Recorded& recorded, const RunConfig& config, const ScenarioRun& run,
-                              VariantSearchOptions options, const StackOfReplay& stack, const Console& console) {
+ReplayVerdict JudgeInCheckout(const std::string& place, const Recorded& recorded, const RunConfig& config,
+                              const ScenarioRun& run, VariantSearchOptions options, const StackOfReplay& stack,
+                              const Console& console) {
   StatusLine progress(console);
   FreshSeeds own_seeds;
   if (options.fresh_seeds == nullptr) options.fresh_seeds = &own_seeds;
@@ -39,6 +58,9 @@ ReplayVerdict JudgeInCheckout(const Recorded& recorded, const RunConfig& config,
         Concat("The replay lacks the saved failure. Trying variants and fresh seeds: ", Counted(runs, "run")));
   };
   options.runs_of_test = [&](uint64_t count) { return RunsOfTest(config, stack, count); };
+  options.is_known = [&](const RunSummary& other) {
+    return other.valid == Validity::kInvalid && recorded.expect && IsSavedBeside(place, config.found_by, other);
+  };
   return JudgeChange(recorded, config, run, options);
 }
 

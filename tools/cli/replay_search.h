@@ -19,9 +19,10 @@ struct OpenedSeed {
 
 absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay& stack = {});
 
-// JudgeChange with the runs of the saved test, and with a progress line.
-ReplayVerdict JudgeInCheckout(const Recorded& recorded, const RunConfig& config, const ScenarioRun& run,
-                              VariantSearchOptions options, const StackOfReplay& stack, const Console& console);
+// JudgeChange with the runs of the saved test, and with a progress line. `place` is the source of `recorded`.
+ReplayVerdict JudgeInCheckout(const std::string& place, const Recorded& recorded, const RunConfig& config,
+                              const ScenarioRun& run, VariantSearchOptions options, const StackOfReplay& stack,
+                              const Console& console);
 
 // Runs `config` once more, and adds it to the default store without moving `latest`. Returns its directory, or an
 // empty text if it cannot be stored.

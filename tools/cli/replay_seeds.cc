@@ -131,7 +131,7 @@ void Conclude(const std::string& path, const ReplaySeedsOptions& options, const 
     return;
   }
   const Recorded& recorded = seed->recorded;
-  const ReplayVerdict verdict = JudgeInCheckout(recorded, seed->config, outcome->run, options.search, options.stack, console);
+  const ReplayVerdict verdict = JudgeInCheckout(path, recorded, seed->config, outcome->run, options.search, options.stack, console);
   std::string lines = ApplyVerdict(*seed, verdict, outcome);
   if (outcome->has_edits) lines += AdviceToRecordFix(verdict, recorded, path);
   const RunSummary& result = outcome->run.summary;
@@ -222,7 +222,7 @@ ExitStatus ReplaySeeds(const std::string& directory, ReplaySeedsOptions options,
   while (status.ok() && !Interrupted() && outcomes.size() < paths->size()) {
     const size_t next = outcomes.size();
     // Variants use all jobs, so they wait until the pool is idle.
-    if (replayed.contains(next) && (pool.idle() || !NeedsSearch(replayed[next].run, false))) {
+    if (replayed.contains(next) && (pool.idle() || replayed[next].run.end == ScenarioRun::End::kDecided)) {
       Conclude((*paths)[next], options, console, &replayed[next]);
       if (Interrupted()) break;
       files.push_back(ToJson((*paths)[next], outcomes[next] = replayed[next]));

@@ -56,12 +56,7 @@ RunSummary ReplayVerdict::Applied(RunSummary shown) const {
   return shown;
 }
 
-bool NeedsSearch(const ScenarioRun& run, bool is_for_bisect) {
-  if (run.end == ScenarioRun::End::kOtherBug) return true;
-  return run.end != ScenarioRun::End::kDecided && (run.summary.valid != Validity::kInvalid || is_for_bisect);
-}
-
-ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, const ScenarioRun& run,
+ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, ScenarioRun run,
                           const VariantSearchOptions& options) {
   using enum ReplayAnswer;
   const RunSummary& replay = run.summary;
@@ -70,7 +65,12 @@ ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, con
                              : replay.valid == Validity::kUnknown ? kNotExercised
                              : is_same                            ? kStillFails
                                                                   : kFailsDifferently;
-  if (!NeedsSearch(run, options.is_for_bisect)) return {alone};
+  if (run.end == ScenarioRun::End::kDecided) return {alone};
+  if (alone == kFailsDifferently) {
+    const bool is_known = GateOf(*recorded.failure).Match(replay) == FailureMatch::kOther && options.is_known(replay);
+    if (is_known) run.end = ScenarioRun::End::kOtherBug;
+    if (run.end != ScenarioRun::End::kOtherBug && !options.is_for_bisect) return {alone};
+  }
   VariantSearch search = SearchVariants(recorded, config, replay, options);
   if (Interrupted()) return {alone};
   if (run.did_less) search.doubt = "the command did far less than in the saved run, so it may have skipped its check";

@@ -40,10 +40,8 @@ struct ReplayVerdict {
   RunSummary Applied(RunSummary shown) const;
 };
 
-// Whether JudgeChange makes more runs.
-bool NeedsSearch(const ScenarioRun& run, bool is_for_bisect);
 // `run` is the result of `config`.
-ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, const ScenarioRun& run,
+ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, ScenarioRun run,
                           const VariantSearchOptions& options);
 
 // `shown` is the result of ReplayVerdict::Applied. REQUIRES: recorded.expect.

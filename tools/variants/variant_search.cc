@@ -182,7 +182,7 @@ class FailureSearch {
       if (is_shown && !IsRepeatable(run, trials)) {
         has_unrepeated_ = true;
       } else {
-        Add(run, gate_.Match(run.summary), IsDecisive(run));
+        Add(run, gate_.Match(run.summary), IsDecisive(run) && !options_.is_known(run.summary));
       }
     }
     return search_.passed - before;

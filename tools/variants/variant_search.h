@@ -50,6 +50,8 @@ struct VariantSearchOptions {
   // The original run, and that many fresh seeds.
   std::function<std::vector<RunConfig>(uint64_t count)> runs_of_test = nullptr;
   FreshSeeds* fresh_seeds = nullptr;  // borrowed
+  // Whether another seed file has the run's failure. Such a failure says nothing about this fix.
+  std::function<bool(const RunSummary& run)> is_known = [](const RunSummary&) { return false; };
 };
 
 // `config` is the replay of `recorded`, and `replay` its result. REQUIRES: recorded.failure.

@@ -9,6 +9,7 @@
 #include <cstring>
 
 #include "sim/base/check.h"
+#include "sim/base/digest.h"
 
 namespace gyre {
 
@@ -28,9 +29,7 @@ struct SharedTable::Memory {
       visit({key, entry.key_size}, {key + entry.key_size, entry.value_size});
     }
   }
-  std::atomic<uint32_t>& BucketOf(std::string_view key) {
-    return buckets[std::hash<std::string_view>()(key) % buckets.size()];
-  }
+  std::atomic<uint32_t>& BucketOf(std::string_view key) { return buckets[Hash64(key) % buckets.size()]; }
 
   std::atomic<uint64_t> used;
   std::array<std::atomic<uint32_t>, 4096> buckets;

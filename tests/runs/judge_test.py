@@ -115,7 +115,9 @@ class Judge(StackTestCase):
             self.assertIn(error, self.sh("gyre replay seeds/bug.json", 254))
         self.write("seeds/bug.json", saved)
         self.write("test.sh", "echo error: other; exit 1")
-        for command in "save --update seeds/bug.json --nearby 1", "shrink", "bisect":
+        self.sh("gyre save --update seeds/bug.json --nearby 1", 3)
+        self.write("test.sh", "")
+        for command in "shrink", "bisect":
             self.sh(f"gyre {command}", 3)
         self.assertEqual(self.read("seeds/bug.json"), saved)
 

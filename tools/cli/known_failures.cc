@@ -25,7 +25,7 @@ bool IsOfTest(const RunConfig& saved, const RunConfig& test) {
 KnownFailures KnownFailures::Of(const RunConfig& test, const JobOptions& pool, const Console& console) {
   constexpr std::chrono::minutes kTimeout(15);  // only guards against a run that hangs
   std::vector<std::pair<std::string, OpenedSeed>> seeds;
-  for (const std::string& path : SeedFilesIn(kSeedsDirectory).value_or(Words())) {
+  for (const std::string& path : SeedFilesIn(kSeedsDirectory).value_or(std::vector<std::string>())) {
     const absl::StatusOr<Recorded> recorded = ReadRecorded(path);
     if (recorded.ok() && (!recorded->failure.has_value() || !IsOfTest(recorded->record.config, test))) continue;
     absl::StatusOr<OpenedSeed> seed = OpenSeed(path);

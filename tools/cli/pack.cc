@@ -10,6 +10,7 @@
 #include "sim/base/file.h"
 #include "sim/base/project.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
 #include "tools/cli/needed_inputs.h"

@@ -211,7 +211,8 @@ class Replay {
     absl::StatusOr<OwnedDirectory> overlay = OverlayPack(recorded, *project, *bin);
     if (!overlay.ok()) return overlay.status();
     overlay_ = *std::move(overlay);
-    const absl::StatusOr<std::string> path = flags_.store.empty() ? overlay_->path() : KeepOverlay(config->pack, &*overlay_);
+    const absl::StatusOr<std::string> path =
+        flags_.store.empty() ? overlay_->path() : KeepOverlay(config->pack, &*overlay_);
     if (path.ok()) config->pack = *path;
     return path.status();
   }
@@ -253,10 +254,13 @@ class Replay {
     if (variant_ != nullptr) return false;
     const DigestComparison digests = CompareDigests(recorded.record, "", run.record, "", false);
     has_edits_ = digests.has_edits;
-    const ScenarioRun scenario = ScenarioRunOf(recorded, run.record, run.result, digests.has_changed() && flags_.override_file.empty());
+    const ScenarioRun scenario =
+        ScenarioRunOf(recorded, run.record, run.result, digests.has_changed() && flags_.override_file.empty());
     const bool is_inspected = flags_.look.is_given() || !flags_.strace.empty() || !flags_.keep_files.empty();
     replayed_ = config;
-    verdict_ = JudgeInCheckout(place_, recorded, config, scenario, {flags_.pool, is_inspected ? 0 : flags_.nearby, flags_.bisect}, StackOf(flags_), console_);
+    verdict_ =
+        JudgeInCheckout(place_, recorded, config, scenario,
+                        {flags_.pool, is_inspected ? 0 : flags_.nearby, flags_.bisect}, StackOf(flags_), console_);
     if (!verdict_.search.has_value()) return false;
     missed_ = DescribeMissedPauses(PausesMissedBy(recorded.record, run.record, run.result.unmatched_overrides));
     if (!verdict_.deciding.has_value()) return false;
@@ -362,15 +366,18 @@ class Replay {
     const RunSummary result = verdict_.Applied(run.record.result);
     if (Interrupted()) return ExitStatus::kInterrupted;
     if (recorded.expect.has_value()) {
-      const std::string advice = has_edits_ && IsTheRecordedRun() && !flags_.bisect ? AdviceToRecordFix(verdict_, recorded, place_) : "";
+      const std::string advice =
+          has_edits_ && IsTheRecordedRun() && !flags_.bisect ? AdviceToRecordFix(verdict_, recorded, place_) : "";
       const bool looks_fixed = has_edits_ && verdict_.search && verdict_.answer == ReplayAnswer::kPasses;
       const bool must_hold = !looks_fixed && MustHold(*recorded.expect, recorded.record);
       const std::string_view otherwise = must_hold ? "NOT AS EXPECTED: should be " : "Formerly: ";
       console_.Print(Concat(IsAsExpected(recorded, verdict_.answer, result) ? "As the seed file expects: " : otherwise,
                             ToString(*recorded.expect), ".\n", advice));
     }
-    const bool is_reproduced = digests.IsReproduced(flags_.strict) && (variant_ == nullptr || variant_->summary.valid == run.result.valid);
-    const ExitStatus status = StatusOfReplay(flags_.bisect ? ReplayMode::kBisect : ReplayMode::kOneRun, recorded, verdict_.answer, result, is_reproduced);
+    const bool is_reproduced =
+        digests.IsReproduced(flags_.strict) && (variant_ == nullptr || variant_->summary.valid == run.result.valid);
+    const ExitStatus status = StatusOfReplay(flags_.bisect ? ReplayMode::kBisect : ReplayMode::kOneRun, recorded,
+                                             verdict_.answer, result, is_reproduced);
     if (flags_.json) {
       Json json = ToJson(result);
       json.Set("status", static_cast<int>(status));

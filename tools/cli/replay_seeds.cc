@@ -78,8 +78,10 @@ SeedOutcome Replayed(const std::string& path, int core, const ReplaySeedsOptions
   const absl::StatusOr<StoredRun> run = RunAndWrite(seed->config, options);
   if (!run.ok()) return {.text = std::string(run.status().message())};
   const DigestComparison digests = CompareDigests(seed->recorded.record, "", run->record, "", false);
-  SeedOutcome outcome{digests.IsReproduced(given.strict) ? ExitStatus::kValid : ExitStatus::kNotReproduced, digests.reproduction,
-                      DigestsInWords(digests), ScenarioRunOf(seed->recorded, run->record, run->result, digests.has_changed()), digests.has_edits};
+  SeedOutcome outcome{digests.IsReproduced(given.strict) ? ExitStatus::kValid : ExitStatus::kNotReproduced,
+                      digests.reproduction, DigestsInWords(digests),
+                      ScenarioRunOf(seed->recorded, run->record, run->result, digests.has_changed()),
+                      digests.has_edits};
   for (const std::string& note : seed->notes) outcome.text += Concat(". ", note);
   return outcome;
 }
@@ -89,22 +91,24 @@ std::string Send(const SeedOutcome& outcome) {
                          {"reproduction", static_cast<int>(outcome.reproduction)},
                          {"text", outcome.text},
                          {"end", static_cast<int>(outcome.run.end)},
-{"did_less", outcome.run.did_less},
-{"has_edits", outcome.has_edits},
-{"in_recovery", outcome.run.summary.in_recovery},
-{"failed_tests", ToJson(outcome.run.summary.failed_tests)},
-{"result", ToJson(outcome.run.summary)}})
+                         {"did_less", outcome.run.did_less},
+                         {"has_edits", outcome.has_edits},
+                         {"in_recovery", outcome.run.summary.in_recovery},
+                         {"failed_tests", ToJson(outcome.run.summary.failed_tests)},
+                         {"result", ToJson(outcome.run.summary)}})
       .Dump();
 }
 
 SeedOutcome Receive(const std::string& line) {
   const absl::StatusOr<Json> json = ParseJson(line);
   if (!json.ok()) return {.status = ExitStatus::kBug, .text = "ended by a bug in gyre; see the message above"};
-  ScenarioRun run = {*SummaryFromJson(*json->Find("result")), static_cast<ScenarioRun::End>(json->Find("end")->AsInt()), json->Find("did_less")->AsBool()};
+  ScenarioRun run = {*SummaryFromJson(*json->Find("result")), static_cast<ScenarioRun::End>(json->Find("end")->AsInt()),
+                     json->Find("did_less")->AsBool()};
   run.summary.in_recovery = json->Find("in_recovery")->AsBool();
   run.summary.failed_tests = FailedTestsFromJson(*json->Find("failed_tests"));
   return {static_cast<ExitStatus>(json->Find("status")->AsInt()),
-          static_cast<Reproduction>(json->Find("reproduction")->AsInt()), json->Find("text")->AsString(), run, json->Find("has_edits")->AsBool()};
+          static_cast<Reproduction>(json->Find("reproduction")->AsInt()), json->Find("text")->AsString(), run,
+          json->Find("has_edits")->AsBool()};
 }
 
 // Returns the lines about the judge's runs.
@@ -118,12 +122,14 @@ std::string ApplyVerdict(const OpenedSeed& seed, const ReplayVerdict& verdict, S
   if (!seed.recorded.failure.has_value()) return "";
   const bool passes = verdict.search && verdict.answer == ReplayAnswer::kPasses;
   outcome->is_weak = passes && !search.doubt.empty();
-  return Concat(DescribeOtherFailure(*seed.recorded.failure, result), DescribeVerdict(verdict, *seed.recorded.failure, seed.config, result.store),
-         passes ? UnpausedWarning(result.unpaused) : "");
+  return Concat(DescribeOtherFailure(*seed.recorded.failure, result),
+                DescribeVerdict(verdict, *seed.recorded.failure, seed.config, result.store),
+                passes ? UnpausedWarning(result.unpaused) : "");
 }
 
 // Runs the variants that the replay calls for, and compares the result with the file's expectation.
-void Conclude(const std::string& path, const ReplaySeedsOptions& options, const Console& console, SeedOutcome* outcome) {
+void Conclude(const std::string& path, const ReplaySeedsOptions& options, const Console& console,
+              SeedOutcome* outcome) {
   if (outcome->status == ExitStatus::kUsage || outcome->status == ExitStatus::kBug) return;
   const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, options.stack);
   if (!seed.ok()) {
@@ -131,12 +137,14 @@ void Conclude(const std::string& path, const ReplaySeedsOptions& options, const 
     return;
   }
   const Recorded& recorded = seed->recorded;
-  const ReplayVerdict verdict = JudgeInCheckout(path, recorded, seed->config, outcome->run, options.search, options.stack, console);
+  const ReplayVerdict verdict =
+      JudgeInCheckout(path, recorded, seed->config, outcome->run, options.search, options.stack, console);
   std::string lines = ApplyVerdict(*seed, verdict, outcome);
   if (outcome->has_edits) lines += AdviceToRecordFix(verdict, recorded, path);
   const RunSummary& result = outcome->run.summary;
   const bool as_expected = IsAsExpected(recorded, verdict.answer, result);
-  outcome->status = StatusOfReplay(ReplayMode::kDirectory, recorded, verdict.answer, result, outcome->status == ExitStatus::kValid);
+  outcome->status =
+      StatusOfReplay(ReplayMode::kDirectory, recorded, verdict.answer, result, outcome->status == ExitStatus::kValid);
   outcome->outdated = !as_expected && outcome->status == ExitStatus::kValid;
   const std::string other =
       Concat(outcome->outdated ? ", formerly " : ", NOT AS EXPECTED: should be ", ToString(*recorded.expect));

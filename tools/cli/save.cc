@@ -32,7 +32,8 @@ struct SaveOptions {
                                           .takes = "TEXT",
                                           .help = "Description to save with the run"});
   bool update = Option(&update, false, {.name = "update", .help = "Replace the run in FILE, or record its fix"});
-  std::string rename = Option(&rename, "", {.name = "rename", .takes = "OLD=NEW", .help = "With --update: the test has a new name"});
+  std::string rename =
+      Option(&rename, "", {.name = "rename", .takes = "OLD=NEW", .help = "With --update: the test has a new name"});
   bool regression = Option(&regression, false, {.name = "regression",
                                                 .help = "Expect a valid run, as after a fix"});
   uint64_t nearby = Option(&nearby, 48, {.name = "nearby",
@@ -43,8 +44,10 @@ struct SaveOptions {
 };
 
 // Returns nullopt for a run that is saved as it is.
-absl::StatusOr<std::optional<Scenario>> ScenarioOf(const RunRecord& record, const SaveOptions& options, const std::string& path, const Console& console) {
-  const bool has_failed = record.result.valid == Validity::kInvalid && record.result.reason == ToString(EndReason::kCompleted);
+absl::StatusOr<std::optional<Scenario>> ScenarioOf(const RunRecord& record, const SaveOptions& options,
+                                                   const std::string& path, const Console& console) {
+  const bool has_failed =
+      record.result.valid == Validity::kInvalid && record.result.reason == ToString(EndReason::kCompleted);
   if (!has_failed || record.config.allow_network) return std::nullopt;
   absl::StatusOr<RunConfig> config = WithSecrets(record.config);
   if (!config.ok()) return config.status();
@@ -91,7 +94,8 @@ absl::StatusOr<SeedFile> ReadTarget(const std::string& path, const SaveOptions& 
 }
 
 // Makes the seed shareable, and writes it. Returns the lines about the private variables that it keeps.
-absl::StatusOr<std::string> WriteShared(const std::string& path, bool may_replace, const Console& console, SeedFile* seed) {
+absl::StatusOr<std::string> WriteShared(const std::string& path, bool may_replace, const Console& console,
+                                        SeedFile* seed) {
   StatusLine progress(console);
   std::string notes;
   progress.Show("Removing private values");
@@ -104,7 +108,8 @@ absl::StatusOr<std::string> WriteShared(const std::string& path, bool may_replac
 }
 
 // The file exists before its variants are measured, so that Ctrl-C loses only the measurement. Returns lines to print.
-absl::StatusOr<std::string> WriteScenario(Scenario scenario, const SeedFile& source, const SaveOptions& options, const std::string& path, const Console& console) {
+absl::StatusOr<std::string> WriteScenario(Scenario scenario, const SeedFile& source, const SaveOptions& options,
+                                          const std::string& path, const Console& console) {
   SeedFile seed = {scenario.record, source.expect, source.story, scenario.failure};
   absl::StatusOr<std::string> notes = WriteShared(path, options.update, console, &seed);
   if (!notes.ok() || options.nearby == 0) return notes;
@@ -119,7 +124,8 @@ absl::StatusOr<std::string> WriteScenario(Scenario scenario, const SeedFile& sou
   return *notes + DescribeCalibration(scenario.failure);
 }
 
-ExitStatus SaveRun(const std::string& place, const std::string& path, const SaveOptions& options, const Console& console) {
+ExitStatus SaveRun(const std::string& place, const std::string& path, const SaveOptions& options,
+                   const Console& console) {
   absl::StatusOr<SeedFile> seed = ReadSource(place);
   if (!seed.ok()) return Refuse(seed.status(), console);
   const absl::StatusOr<SeedFile> before = ReadTarget(path, options);
@@ -139,17 +145,21 @@ ExitStatus SaveRun(const std::string& place, const std::string& path, const Save
   if (options.update) seed->story = before->story;
   if (!options.story.empty()) seed->story = options.story;
   const bool has_scenario = scenario.ok() && scenario->has_value();
-  if (has_scenario && seed->expect == ExpectationOf(seed->record.result)) seed->expect = ExpectationOf((*scenario)->record.result);
+  if (has_scenario && seed->expect == ExpectationOf(seed->record.result))
+    seed->expect = ExpectationOf((*scenario)->record.result);
   const bool had_failure = before->failure.has_value() || before->record.result.valid == Validity::kInvalid;
   const bool was_regression_test = options.update && had_failure && before->expect.valid == Validity::kValid;
   if (options.regression || was_regression_test) seed->expect = {Validity::kValid, ""};
-  const absl::StatusOr<std::string> notes = has_scenario ? WriteScenario(**scenario, *seed, options, path, console) : WriteShared(path, options.update, console, &*seed);
+  const absl::StatusOr<std::string> notes = has_scenario ? WriteScenario(**scenario, *seed, options, path, console)
+                                                         : WriteShared(path, options.update, console, &*seed);
   if (!notes.ok()) return Interrupted() ? ExitStatus::kInterrupted : Refuse(notes.status(), console);
   const bool awaits_fix = seed->expect.valid == Validity::kValid && seed->record.result.valid != Validity::kValid;
   const bool changed = options.update && !(before->expect == seed->expect);
   const std::string expected = Concat(", expected ", ToString(seed->expect),
                                       changed ? Concat(", no longer ", ToString(before->expect)) : "", ". ");
-  console.Print(Concat(*notes, scenario.ok() ? "" : Concat("The run is saved as it was. ", scenario.status().message(), "\n"), "Saved as ", EscapeForTerminal(path),
+  console.Print(Concat(*notes,
+                       scenario.ok() ? "" : Concat("The run is saved as it was. ", scenario.status().message(), "\n"),
+                       "Saved as ", EscapeForTerminal(path),
                        awaits_fix ? ", a regression test that fails until you fix the bug.\n" : expected,
                        "Replay: ", ProgramName(), " replay ", ShellWord(path), "\n"));
   return ExitStatus::kValid;
@@ -162,7 +172,8 @@ ExitStatus UpdateFile(const CommandLine<SaveOptions>& line, const std::string& p
   const absl::StatusOr<std::string> text = ReadFile(path);
   const absl::Status renamed = options.rename.empty() || !text.ok() ? text.status() : RenameTest(path, options.rename);
   const auto nearby = std::ranges::count(line.given, "nearby") > 0 ? std::optional(options.nearby) : std::nullopt;
-  std::optional<ExitStatus> status = renamed.ok() ? RecordFix(path, options.story, {options.pool, nearby}, console) : Refuse(renamed, console);
+  std::optional<ExitStatus> status =
+      renamed.ok() ? RecordFix(path, options.story, {options.pool, nearby}, console) : Refuse(renamed, console);
   if (!status.has_value()) status = SaveRun(path, path, options, console);
   if (*status == ExitStatus::kValid || options.rename.empty() || !text.ok()) return *status;
   const absl::Status restored = WriteFileAtomically(path, *text);
@@ -173,7 +184,8 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
   const std::string& path = line.positional.back();
   const bool has_run = line.positional.size() > 1;
   if (!line.options.rename.empty() && (has_run || !line.options.update)) {
-    return Refuse(absl::InvalidArgumentError("--rename changes a seed file: gyre save --update FILE --rename OLD=NEW"), console);
+    return Refuse(absl::InvalidArgumentError("--rename changes a seed file: gyre save --update FILE --rename OLD=NEW"),
+                  console);
   }
   if (!has_run && !line.options.update) return Refuse(absl::InvalidArgumentError(kQuestion), console);
   CatchInterrupts();

@@ -82,7 +82,8 @@ Json TalliesToJson(const std::vector<PassTally>& tallies) {
 
 class ShrinkRun {
  public:
-  ShrinkRun(const CommandLine<ShrinkOptions>& line, const Console& console, ShrinkStep step = {}) : line_(line), console_(console), step_(std::move(step)) {}
+  ShrinkRun(const CommandLine<ShrinkOptions>& line, const Console& console, ShrinkStep step = {})
+      : line_(line), console_(console), step_(std::move(step)) {}
 
   ExitStatus RunAll() {
     const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);

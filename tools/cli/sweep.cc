@@ -1,4 +1,5 @@
-// `gyre sweep`: Run over many seeds, in child processes side by side; what fails is stored and named as it happens.
+#include "tools/cli/sweep.h"
+
 #include <signal.h>
 #include <sys/wait.h>
 
@@ -23,10 +24,7 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/coverage_file.h"
-#include "tools/cli/named_tests.h"
 #include "tools/cli/stored_run.h"
-#include "tools/cli/sweep_engine.h"
-#include "tools/cli/sweep_queries.h"
 #include "tools/cli/sweep_steps.h"
 #include "tools/cli/sweep_subject.h"
 #include "tools/explain/describe.h"
@@ -80,7 +78,6 @@ class Sweep {
     if (old.has_value()) report_.SetUncompared(old->UncomparedIn(options.run.config));
   }
 
-  // With `resumes`, the sweep starts where the last one of the same program ended.
   SweepEnd RunAll(bool resumes) {
     if (const absl::Status opened = OpenAll(); !opened.ok()) return {.status = Refuse(opened, console_)};
     if (resumes) Resume();
@@ -119,7 +116,8 @@ class Sweep {
   void Resume() {
     options_.seeds->first = bookmark_.emplace(options_, program_.digest() + old_program_.digest()).next();
     if (options_.seeds->first == 1) return;
-    console_.Print(Concat("The program is unchanged, so the sweep continues at seed ", ToString(Seed{options_.seeds->first, runs_.varies()}), ".\n"));
+    console_.Print(Concat("The program is unchanged, so the sweep continues at seed ",
+                          ToString(Seed{options_.seeds->first, runs_.varies()}), ".\n"));
   }
 
   bool TimeIsOver() const {
@@ -178,7 +176,8 @@ class Sweep {
   }
 
   void MarkKnown(SweepOutcome* outcome) {
-    if (outcome->status == ExitStatus::kInvalid && IsNewFailure(*outcome)) outcome->saved_as = known_.FileOf(outcome->summary);
+    if (outcome->status == ExitStatus::kInvalid && IsNewFailure(*outcome))
+      outcome->saved_as = known_.FileOf(outcome->summary);
     if (outcome->saved_as.empty()) return;
     outcome->replay = Concat(ProgramName(), " replay ", EscapeForTerminal(ShellWord(outcome->saved_as)));
     ++known_count_;
@@ -478,10 +477,14 @@ class Sweep {
     const SeedRange& seeds = *options_.seeds;
     const uint64_t all = seeds.last - seeds.first + 1;
     const bool is_endless = seeds.last == kLastOfEndlessSweep;
-    end_.seeds = Json::ObjectOf({{"first", seeds.first}, {"finished", report_.count()}, {"left_out", is_endless ? Json() : Json(all - report_.count())}});
+    end_.seeds = Json::ObjectOf({{"first", seeds.first},
+                                 {"finished", report_.count()},
+                                 {"left_out", is_endless ? Json() : Json(all - report_.count())}});
     if (bookmark_.has_value()) bookmark_->Write();
     if (!lacks_time_) return;
-    console_.Print(Concat("\nThe time budget ran out.", is_endless ? "" : Concat(" It left out ", all - report_.count(), " of ", all, " seeds."), "\n"));
+    console_.Print(Concat("\nThe time budget ran out.",
+                          is_endless ? "" : Concat(" It left out ", all - report_.count(), " of ", all, " seeds."),
+                          "\n"));
   }
 
   ExitStatus End(const absl::Status& failure) {
@@ -558,69 +561,11 @@ class Sweep {
   WorkerPool pool_;
 };
 
-ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
-  // A query names a file; without one its word may be the name of a test.
-  if (!line.positional.empty() && IsQuery(line.positional[0]) &&
-      (line.positional.size() > 1 || !WordsOfNamedTest("sweep", line, &line.notes).ok())) {
-    return QueryResults(line.positional, console);
-  }
-  const bool is_unnamed = line.positional.empty() && AsksForNamedTest(line);
-  const FoundBy found_by = FoundByOf("sweep", line);
-  if (const std::optional<ExitStatus> end = TakeNamedTest("sweep", &line, console)) return *end;
-  SweepOptions& options = line.options;
-  const bool takes_all_steps = is_unnamed && options.is_whole();
-  const bool resumes = !options.seed && !options.seeds && !options.first_seed && options.db.empty();
-  options.shrink = options.shrink || takes_all_steps;
-  if (const absl::Status status = ResolveSweep(&line); !status.ok()) return Refuse(status, console);
-  options.run.config.found_by = found_by;
-  options.run.config.found_by.first_seed = options.seeds->first;
-  const absl::StatusOr<VariedRuns> runs = VariedRuns::Of("sweep", line);
-  if (!runs.ok()) return Refuse(runs.status(), console);
-  const absl::StatusOr<std::optional<OldVersion>> old = OldVersionOf(&line);
-  if (!old.ok()) return Refuse(old.status(), console);
-  for (const std::string& note : line.notes) console.Complain(note);
-  CatchInterrupts();
-  if (options.engine != "local") {
-    // Jobs that start in different hours must agree on --date now, and must not rebuild a program that others run.
-    const std::optional<Date>& date = options.run.config.date;
-    Words words = date ? AppendOptions(line.typed, {"--date", ShowOption({}, *date).AsString()}) : line.typed;
-    if (!options.build.prepare.empty()) words = AppendOptions(words, {"--prepare", "true"});
-    const absl::Status status = SweepElsewhere(options, words, console);
-    if (!status.ok()) return Refuse(status, console);
-  }
-  // With --against, only regressions fail.
-  const KnownFailures known = takes_all_steps && !old->has_value() ? KnownFailures::Of(options.run.config, options.pool, console) : KnownFailures();
-  SweepEnd end = takes_all_steps ? RunWithoutFaults(line, known, console) : SweepEnd();
-  if (end.status == ExitStatus::kValid) end = Sweep(options, line.typed, *runs, known, *old, console).RunAll(resumes);
-  end.known = known.files();
-  if (options.shrink) ShrinkAndExplain(options, takes_all_steps, console, &end);
-  if (!end.known.empty()) end.status = Worst(end.status, ExitStatus::kInvalid);
-  if (!end.known.empty() && end.status == ExitStatus::kInvalid && end.first_invalid.empty()) {
-    console.Print("\nOnly known failures were found. They can hide other bugs, so fix them, or add --swarm to leave out some kinds of fault.\n");
-  }
-  if (!ChangedInput().empty()) end.status = ExitStatus::kUsage;
-  if (options.json) console.PrintLines(end.JsonLine());
-  return end.status;
-}
-
-std::string OtherHelp(const CommandLine<SweepOptions>& line) {
-  if (!line.positional.empty() && IsQuery(line.positional[0])) return QueryHelp();
-  return std::ranges::count(line.given, "workload") > 0 ? WorkloadHelp("sweep", line.options.run.config.workload) : "";
-}
-
-const Subcommand<SweepOptions> kSweepCommand(
-    {.name = "sweep",
-     .words = "[NAME] [options] [-- ARGS]",
-     .summary = "Test many seeds in parallel",
-     .about = "Tests many seeds, one simulation per core, and stores each failure. The options come from the command "
-              "line, or from the test NAME in gyre.toml.\n\n"
-              "Without a NAME or a program, it takes the test `default` through all steps: it runs once without "
-              "faults, sweeps until the first new failure, shrinks and explains that failure, and saves it in seeds/.",
-     .example = "gyre new python workload && gyre sweep\n"
-                "gyre sweep --compose compose.yaml --nemesis partition --seeds 1-100",
-     .checks_words = false,
-     .main_options = "workload serve compose bin client node-count nemesis time-limit seeds time-budget shrink json"},
-    RunSweep, OtherHelp);
-
 }  // namespace
+
+SweepEnd SweepSeeds(const CommandLine<SweepOptions>& line, const VariedRuns& runs, const KnownFailures& known,
+                    const std::optional<OldVersion>& old, bool resumes, const Console& console) {
+  return Sweep(line.options, line.typed, runs, known, old, console).RunAll(resumes);
+}
+
 }  // namespace gyre

@@ -32,7 +32,8 @@ std::vector<std::string> ChangedInputs(const RunRecord& recorded, const RunRecor
     }
   }
   const std::string& definition = recorded.config.found_by.definition;
-  if (!definition.empty() && definition != again.config.found_by.definition) changed.emplace_back("the test in gyre.toml");
+  if (!definition.empty() && definition != again.config.found_by.definition)
+    changed.emplace_back("the test in gyre.toml");
   if (recorded.is_edited) changed.emplace_back("the scenario in the seed file");
   return changed;
 }
@@ -90,12 +91,13 @@ bool HaveOtherWords(const RunConfig& recorded, const RunConfig& again) {
 
 }  // namespace
 
-DigestComparison CompareDigests(const RunRecord& recorded, const std::string& recorded_directory, const RunRecord& again,
-                            const std::string& again_directory, bool forced) {
+DigestComparison CompareDigests(const RunRecord& recorded, const std::string& recorded_directory,
+                                const RunRecord& again, const std::string& again_directory, bool forced) {
   DigestComparison digests;
   digests.changed = ChangedInputs(recorded, again);
   digests.text = Named(digests.changed);
-  digests.has_edits = !digests.changed.empty() || again.program != recorded.program || (recorded.rules == again.rules && HasOtherInputs(recorded, again));
+  digests.has_edits = !digests.changed.empty() || again.program != recorded.program ||
+                      (recorded.rules == again.rules && HasOtherInputs(recorded, again));
   if (recorded.rules != again.rules) {
     digests.reproduction = Reproduction::kOtherRules;
     digests.text += Concat(kOtherRules, ": digests are not compared, so only the verdict counts.\n");

@@ -34,7 +34,7 @@ struct DigestComparison {
 };
 
 // `forced`: decisions were, so that digests are not compared. Directories have the files of the two; empty: not kept.
-DigestComparison CompareDigests(const RunRecord& recorded, const std::string& recorded_directory, const RunRecord& again,
-                            const std::string& again_directory, bool forced);
+DigestComparison CompareDigests(const RunRecord& recorded, const std::string& recorded_directory,
+                                const RunRecord& again, const std::string& again_directory, bool forced);
 
 }  // namespace gyre

@@ -343,10 +343,10 @@ std::string FormatStart(const RunConfig& config) {
       config.script.has_value()
           ? Counted(config.script->main.size(), "saved operation")
           : Concat(FormatDuration(config.time_limit, Seconds(1)), " s at ", FormatDecimal(config.rate), "/s");
-  return Concat("Seed ", ToString(SeedOf(config)), ": ", config.workload, ", ",
-                Counted(ServerNames(config.nodes).size(), "node"), ", ", Counted(config.concurrency, "client"), ", ",
-                load, "\n",
-                HasShellCommand(config) && config.pack.empty() ? Concat("Run it again: ", ShellCommand(config), "\n") : "");
+  return Concat(
+      "Seed ", ToString(SeedOf(config)), ": ", config.workload, ", ", Counted(ServerNames(config.nodes).size(), "node"),
+      ", ", Counted(config.concurrency, "client"), ", ", load, "\n",
+      HasShellCommand(config) && config.pack.empty() ? Concat("Run it again: ", ShellCommand(config), "\n") : "");
 }
 
 std::string HowToReplay(const RunConfig& config, const RunSummary& summary) {

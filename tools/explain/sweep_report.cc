@@ -111,7 +111,8 @@ ExitStatus SweepReport::status() const {
 
 std::string SweepReport::Progress() const {
   const std::string covered = coverage_.Text();
-  return Concat(Counted(failures_, "failure"), " in ", Counted(groups_.size(), "group"), covered.empty() ? "" : "; ", covered);
+  return Concat(Counted(failures_, "failure"), " in ", Counted(groups_.size(), "group"), covered.empty() ? "" : "; ",
+                covered);
 }
 
 std::string SweepReport::Summary() const {
@@ -145,8 +146,8 @@ std::string SweepReport::Summary() const {
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
     for (const auto& [name, group] : *groups) {
       absl::StrAppendFormat(&out, "\n  %s%s, %s, for example seed %s%s: %s\n    %s\n", ShortName(name),
-                            group.is_known ? ", known" : since, Counted(group.count, "seed"), ToString(group.first_seed),
-                            With(group.drawn), TextAfter(name, group.text), group.replay);
+                            group.is_known ? ", known" : since, Counted(group.count, "seed"),
+                            ToString(group.first_seed), With(group.drawn), TextAfter(name, group.text), group.replay);
     }
   }
   return out + changes_.Summary();

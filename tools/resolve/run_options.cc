@@ -19,10 +19,10 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/mounts.h"
 #include "sim/base/text_file.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
-#include "sim/host/files/mount_plan.h"
 #include "sim/net/partition.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
@@ -199,7 +199,8 @@ absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
 }
 
 // Finds the program that was typed after `option`, and what runs it.
-absl::Status FindProgram(std::string_view option, const RunConfig& run, Program* program, std::vector<std::string>* notes) {
+absl::Status FindProgram(std::string_view option, const RunConfig& run, Program* program,
+                         std::vector<std::string>* notes) {
   const absl::StatusOr<std::string> bin = ResolveBin(program->bin, option);
   if (!bin.ok()) return bin.status();
   program->bin = BehindShim(*bin, notes);
@@ -211,7 +212,8 @@ absl::Status FindProgram(std::string_view option, const RunConfig& run, Program*
 absl::Status FindPrograms(RunConfig* run, std::vector<std::string>* notes) {
   for (NodeConfig& node : run->nodes) {
     if (!node.program.has_value() || !node.traits.is_server) continue;
-    absl::Status status = FindProgram((node.service ? "--service " : "--node ") + node.name, *run, &*node.program, notes);
+    absl::Status status =
+        FindProgram((node.service ? "--service " : "--node ") + node.name, *run, &*node.program, notes);
     if (node.service && node.service->setup)
       status.Update(FindProgram("--setup " + node.name, *run, &*node.service->setup, notes));
     if (!status.ok()) return status;
@@ -219,7 +221,8 @@ absl::Status FindPrograms(RunConfig* run, std::vector<std::string>* notes) {
   const char* const option = HasNode(*run, &NodeTraits::listens) ? "--serve" : "--bin";
   if (absl::Status status = FindProgram(option, *run, &run->program, notes); !status.ok()) return status;
   if (!run->directory.empty() && (!CanBeProject(run->directory) || HasMountBelow(run->directory))) {
-    notes->emplace_back("--files .: this directory is shared or contains a mount, so nodes get read-only links to its files.");
+    notes->emplace_back(
+        "--files .: this directory is shared or contains a mount, so nodes get read-only links to its files.");
   }
   for (NodeConfig& node : run->nodes) {
     if (node.traits.is_server && node.program == Program(run->program)) node.program.reset();
@@ -335,7 +338,8 @@ void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& give
   }
   // Services start one after the other, and gyre waits in vain for each worker to listen.
   if (HasServices(asked.nodes) && !is_given("init-timeout"))
-    run->init_timeout = std::max({run->init_timeout, Seconds(60), Seconds(40) + kTimeToListen * std::ssize(asked.nodes)});
+    run->init_timeout =
+        std::max({run->init_timeout, Seconds(60), Seconds(40) + kTimeToListen * std::ssize(asked.nodes)});
 }
 
 }  // namespace

@@ -77,8 +77,11 @@ std::optional<std::string> ShellScriptOf(std::string_view line, const Environmen
   const std::string masked = absl::StrReplaceAll(Masked(line, "'\""), {{">&", ">%"}});
   const std::vector<absl::string_view> words = words_of(masked);
   if (words.empty()) return std::nullopt;
+  const auto starts_shell = [](absl::string_view program, absl::string_view options) {
+    return ToStd(program).ends_with("sh") && options.front() == '-' && options.back() == 'c';
+  };
   // The variables in `sh -c "..."` are for that shell.
-  const bool names_shell = masked.find("sh -") != std::string::npos && masked.find("c \"") != std::string::npos;
+  const bool names_shell = std::ranges::adjacent_find(words, starts_shell) != words.end();
   if (std::ranges::none_of(words, [](absl::string_view word) { return HasOperator(std::string(word)); }) &&
       !is_shells(words[0]) && !HasExpansion(names_shell ? masked : Masked(line, "'"), env)) {
     return std::nullopt;

@@ -125,10 +125,12 @@ std::vector<std::string> PartitionKindChoices() { return NamesOf(PartitionKinds(
 
 static ProjectView ViewOf(const RunConfig& config, const NodeConfig& node) {
   // With --against, only the servers run in the old checkout.
-  if (node.workspace.has_value()) return {Project(config.project).Contains(node.workspace->directory) ? config.project : ""};
+  if (node.workspace.has_value())
+    return {Project(config.project).Contains(node.workspace->directory) ? config.project : ""};
   ProjectView view = {config.project, config.directory};
   for (const NodeConfig& other : config.nodes) {
-    if (other.workspace.has_value() && other.workspace->directory == view.directory) view.hidden = other.workspace->hidden;
+    if (other.workspace.has_value() && other.workspace->directory == view.directory)
+      view.hidden = other.workspace->hidden;
   }
   return view;
 }

@@ -6,7 +6,7 @@
 #include "sim/base/concat.h"
 #include "sim/faults/some_nodes.h"
 #include "sim/history/message.h"
-#include "sim/host/tracee/node_addresses.h"
+#include "sim/host/run_addresses.h"
 #include "sim/services/services.h"
 #include "tools/base/console.h"
 #include "tools/run/config.h"

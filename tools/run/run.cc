@@ -360,7 +360,8 @@ absl::Status AddVerdict(const RunConfig& config, ProgramRun* program, const Test
   if (!verdict.ok()) return verdict.status();
   CheckResult(config, *std::move(verdict), result);
   result->failed_tests = FailedTestsOf(tests.results, config.program, TestDirectoryOf(config));
-  if (result->valid != Validity::kInvalid) result->failed_tests = {.hides_skips = tests.list.hides_skips, .tolerated = tests.list.tolerated};
+  if (result->valid != Validity::kInvalid)
+    result->failed_tests = {.hides_skips = tests.list.hides_skips, .tolerated = tests.list.tolerated};
   return CheckMachine(*result);
 }
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <charconv>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <map>
 #include <string>
@@ -13,10 +12,10 @@
 #include <system_error>
 #include <tuple>
 
-#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
+#include "sim/base/mounts.h"
 #include "sim/base/project.h"
 #include "sim/host/tracee/host_config.h"
 
@@ -105,7 +104,8 @@ class MountPlanner {
   }
 
   void CoverView(const std::string& directory) {
-    MountThrough* const mount = CanBeProject(directory) ? CoverProject(directory, FindForeignFiles(directory)) : nullptr;
+    MountThrough* const mount =
+        CanBeProject(directory) ? CoverProject(directory, FindForeignFiles(directory)) : nullptr;
     if (mount == nullptr) return;
     mount->layer = kViewLayer;
     plan_.view = mount->path;
@@ -227,15 +227,6 @@ std::string PlaceOnVolume(const PrivateDirectory& directory) {
 std::string CopyOfIndex(std::string_view path) {
   const auto* found = std::find(std::begin(kIndexes), std::end(kIndexes), path);
   return found == std::end(kIndexes) ? "" : absl::StrCat(kIndexCopies, "/", found - std::begin(kIndexes));
-}
-
-bool HasMountBelow(const std::string& directory) {
-  std::ifstream mounts("/proc/self/mounts");
-  for (std::string line; std::getline(mounts, line);) {
-    const std::vector<std::string> fields = absl::StrSplit(line, ' ');
-    if (fields.size() > 1 && IsBelow(absl::StrReplaceAll(fields[1], {{"\\040", " "}}), directory)) return true;
-  }
-  return false;
 }
 
 bool IsCacheVariable(std::string_view name) { return name.find("CACHE") != std::string_view::npos; }

@@ -56,7 +56,7 @@ struct MountThrough {
   std::string layer = {};   // names its directories on the volume, also after an upgrade
 };
 
-// The layer of ProjectView::directory. Its overlay is mounted on the volume, under this name, and so outlives a restart.
+// The layer of ProjectView::directory. Its overlay is mounted on the volume, with this name, so it outlives a restart.
 inline constexpr char kViewLayer[] = "view";
 // The directory on the volume that has the node's changes.
 inline std::string UpperOf(const std::string& layer) { return layer + "-upper"; }
@@ -93,8 +93,6 @@ const MountPlan& PlanMounts(const Program& program, bool network = false,
 
 // Whether the environment variable names a directory without which a compiler fails, as GOCACHE does.
 bool IsCacheVariable(std::string_view name);
-// An overlay would hide such a mount, and a user namespace may not make one there.
-bool HasMountBelow(const std::string& directory);
 
 // Exists while gyre runs in the root directory of a pack, where all files belong to the caller.
 inline constexpr char kPackMark[] = "/run/gyre-pack";

@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
-#include "sim/host/files/steady_files.h"
+#include "sim/base/file.h"
 #include "sim/host/source/line_report.h"
 #include "sim/host/source/sampled_sites.h"
 #include "sim/host/tracee/file_identity.h"
@@ -65,7 +65,9 @@ const LineTable* SiteTables::LinesOf(const Process& process, const Mapping& mapp
     if (table.lacks_lines && !own_.IsLibrary(path) && !is_tool) report->without_lines.insert(path);
     if (table.is_misplaced) report->misplaced.insert(path);
   }
-  if (!table.debug_file.empty() && !table.sites.empty()) NoteOpened(node_, table.debug_file);
+  const bool has_used = !table.debug_file.empty() && !table.sites.empty();
+  if (const std::string debug = has_used ? node_.MachinePathOf(table.debug_file) : ""; Exists(debug))
+    node_.opened.insert(debug);
   return &table;
 }
 

@@ -43,10 +43,10 @@ struct SweepOptions {
                                                        .takes = "A-B",
                                                        .help = "Range of seeds to run (inclusive)"});
   std::optional<uint64_t> first_seed = Option(&first_seed, {}, {.name = "first-seed",
- .takes = "N",
- .help = "Without --seeds: start at this seed",
- .page = HelpPage::kSweeps,
- .max = kBillion - 1});
+                                                                .takes = "N",
+                                                                .help = "Without --seeds: start at this seed",
+                                                                .page = HelpPage::kSweeps,
+                                                                .max = kBillion - 1});
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
   bool shrink = Option(&shrink, false, {.name = "shrink", .help = "Shrink and explain the first failure"});
   Duration shrink_budget = Option(&shrink_budget, Seconds(60), {.name = "shrink-budget",

@@ -59,7 +59,9 @@ class TestShell {
   }
 
   absl::StatusOr<CommandLine<SweepOptions>> Resolve(const RunConfig& saved) {
-    absl::StatusOr<CommandLine<SweepOptions>> line = Parse(saved.found_by);
+    FoundBy by = saved.found_by;
+    for (std::string& word : by.words) word = saved.relocation.ToReal(word);
+    absl::StatusOr<CommandLine<SweepOptions>> line = Parse(by);
     if (!line.ok()) return line;
     for (const std::string& text : saved.input_variables) {
       if (const size_t equals = text.find('='); equals != std::string::npos)

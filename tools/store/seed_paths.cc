@@ -130,6 +130,7 @@ void MakePathsRelative(const std::string& seed_file, RunRecord* record) {
     shorten_project.directories = {{project.root(), Concat(kHere, relative(project.root()))}};
   Relocation shorten = shorten_project;
   if (CanBeProject(home)) shorten.directories.push_back({home, std::string(kHome)});
+  for (std::string& word : record->config.found_by.words) word = relocation.ToReal(word);
   for (std::string* text : TypedTextsOf(&record->config)) *text = shorten.ToReal(*text);
   for (Program* program : ProgramsOf(record->config)) {
     *program = relocation.WithRealArguments(*program);

@@ -142,12 +142,16 @@ absl::StatusOr<std::string> CheckoutForRun(const RunRecord& record, const std::s
     candidates.push_back(fs::path(candidates.back()).parent_path());
   const std::string best = CanBeProject(candidates[0]) ? BestMatch(record, recorded, "", candidates) : candidates[0];
   std::string lacking;
+  size_t count = 0;
   for (const auto& [path, hash] : record.manifest) {
     if (!IsInside(path, recorded)) continue;
+    ++count;
     lacking = path.substr(recorded.size() + 1);
     if (Exists(Concat(best, "/", lacking))) return best;
   }
-  if (lacking.empty()) return best;
+  // A fix may delete the only file.
+  const bool may_be_fix = count == 1 && Exists(best + "/.git") && !IsInside(record.config.program.bin, recorded);
+  if (count == 0 || may_be_fix) return best;
   return absl::NotFoundError(Concat("--project: ", ShellWord(directory),
                                     " has none of the files that the run read, such as ", ShellWord(lacking),
                                     ". Give the checkout that has them, and build it first."));

@@ -155,6 +155,13 @@ std::string ToText(const SeedFile& seed, const std::string& path) {
   for (const auto& [name, value] : run.AsObject()) {
     json.Set(name, name == "config" ? WithoutDefaults(value) : value);
   }
+  // Scripts may read the checksum, which is empty if the file has the message itself.
+  for (auto& [name, value] : json.AsObject()) {
+    if (value.Find("identity") == nullptr) continue;
+    Json identity = *value.Find("identity");
+    if (identity.Find("checksum") == nullptr) identity.Set("checksum", "");
+    value.Set("identity", std::move(identity));
+  }
   json.Set("scenario", record.is_edited ? "edited" : ChecksumOfScenario(*json.Find("config")));
   return PrettySeed(json);
 }

@@ -136,6 +136,12 @@ def story_says_what_failed(story: str, result: Json, case: Case) -> bool:
 
 
 @law
+def verdict_travels(replay: Done, result: Json) -> bool:
+    """A seed file has its verdict in any checkout, even if its program depends on the checkout's path."""
+    return replay.status == STATUS_OF_VERDICT[result["valid"]]
+
+
+@law
 def replay_reproduces(replay: Done, result: Json) -> bool:
     """A replay of unchanged files has the recorded verdict and digest, in any directory and checkout."""
     return replay.status == STATUS_OF_VERDICT[result["valid"]] and replay.json.get("digest") == result["digest"]

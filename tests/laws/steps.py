@@ -173,7 +173,11 @@ def from_outside(user: User) -> None:
 def replay_in_clone(user: User) -> None:
     clone = user.clone()
     with user.checkout.moved_away():
-        user.paste_from(replay_unchanged(user, subject_in(user, clone), clone.cwd), "test", "run")
+        # Node.js walks the checkout's path, and a seed file does not have the author's path.
+        if user.case["interpreter"] == "node" and user.subject.endswith(".json"):
+            user.require(law_book.verdict_travels, user.run(f"gyre replay --json {subject_in(user, clone)}", clone.cwd), user.result)
+        else:
+            user.paste_from(replay_unchanged(user, subject_in(user, clone), clone.cwd), "test", "run")
 
 
 @step

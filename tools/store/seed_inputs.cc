@@ -64,6 +64,8 @@ std::string HashOfOtherInputs(const RunRecord& run, const RunRecord& saved) {
         inputs.insert(Concat(name, "=", value));
     }
   }
+  // Node.js looks at each parent directory, which takes virtual time.
+  inputs.insert(Concat("depth ", std::ranges::count(run.config.project, '/')));
   DigestStream digest;
   for (const std::string& input : inputs) digest.Add(input);
   return digest.Get().Hex().substr(0, 8);

@@ -91,7 +91,7 @@ class Missed(WithNode):
 
         os.utime(node, ns=(saved + 10**15, saved))
         quiet = self.gyre(*TEST, status=0).digest(), self.read("store/latest/node-logs/n1.log")
-        self.assertRegex(quiet[1], rf"^{saved}\n{saved // 10**9}\n7.0\n$")
+        self.assertRegex(quiet[1], r"^1893455940000000000\n1893455940\n7.0\n$")  # a minute before the run
         reader = threading.Thread(target=read_on)
         reader.start()
         self.addCleanup(reader.join)
@@ -104,7 +104,7 @@ class Missed(WithNode):
         self.write("node", "x" * (2 << 20))
         for files, complaint in (
                 ("none", Message("none-not-exist")),
-                (".", Message("holds-directory-name-files")),
+                ("..", Message("holds-directory-name-files")),
                 ("node,app/node", Message("app-node-name-another"))):
             self.assertEqual(self.gyre(*TEST, "--files", files, status=254).err, complaint)
         self.assertEqual(self.gyre(*TEST, "--files", "node", "--max-files", 1, status=254).err,

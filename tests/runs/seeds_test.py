@@ -117,7 +117,7 @@ class Seeds(runs.RunsTestCase):
                          Message("seeds-right-digests-not-compared"))
         # A failure need not come again; but what is expected to be right must be right.
         shutil.copy(runs.built("cpp-broadcast"), self.path("wrong"))
-        self.assertEqual(self.gyre("replay", "seeds/wrong.json", status=0).out.splitlines()[-1], Message("formerly-invalid-lost"))
+        self.assertEqual(self.gyre("replay", "seeds/wrong.json", status=0).out.splitlines()[-2], Message("formerly-invalid-lost"))
         Message("seeds-wrong-formerly-invalid").assert_in(self.gyre("replay", "seeds", status=0).out)
         shutil.copy(runs.built("cpp-broadcast-no-gossip"), self.path("right"))
         Message("seeds-right-json-invalid").assert_in(self.gyre("replay", "seeds", status=4).out)

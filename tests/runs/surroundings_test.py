@@ -7,7 +7,6 @@ import re
 import shutil
 import subprocess
 import threading
-import time
 import unittest
 
 import runs
@@ -87,11 +86,12 @@ class Missed(WithNode):
 
         def read_on() -> None:
             while not ended.wait(0.001):
-                os.utime(node, ns=(time.time_ns(), saved))
+                self.read("app/node")
 
         os.utime(node, ns=(saved + 10**15, saved))
         quiet = self.gyre(*TEST, status=0).digest(), self.read("store/latest/node-logs/n1.log")
         self.assertRegex(quiet[1], r"^1893455940000000000\n1893455940\n7.0\n$")  # a minute before the run
+        os.utime(node, ns=(saved - 10**15, saved))  # the next read updates an access time that is this old
         reader = threading.Thread(target=read_on)
         reader.start()
         self.addCleanup(reader.join)

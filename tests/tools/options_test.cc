@@ -463,8 +463,9 @@ TEST_CASE("a config that lacks an option has its default, but for what no run ca
       continue;
     }
     REQUIRE(config.ok());
-    Json expected = whole;
-    expected.Set(name, *defaults.Find(name));
+    const Json* otherwise = defaults.Find(name);
+    Json expected = otherwise == nullptr ? part : whole;
+    if (otherwise != nullptr) expected.Set(name, *otherwise);
     CHECK(ConfigToJson(*config).Dump() == expected.Dump());
   }
 }

@@ -147,10 +147,13 @@ TEST_CASE("the summary names what to look at first") {
   const Json step = Json::ObjectOf({{"why", "same-process"}, {"from", 1}, {"to", 1}, {"process", 0}});
   result.anomalies = {
       {"G0", Json::ObjectOf({{"cycle", Json::Array{Json(Json::Array{0, 1})}}, {"steps", Json::Array{step}}})}};
+  CHECK(LineOfResult(result) == "n1: exited with status 3;");
+  result.simulation.findings[0].time = Instant(2);  // after the cycle
   CHECK(LineOfResult(result) ==
         "a cycle of 1 transactions. Let: T1 = c1 at n1 (ops 0 to 1, 0.000s to 0.000000001s): null Then: - "
         "However, T1 < T1, because c1 executed T1 before T1: a contradiction!");
   result.anomalies = {Saying("Element 5")};
+  result.simulation.findings.clear();
   Describe(Config(), "", &result);
   summary = Summarize(Config(), result);
   CHECK(summary.failure.anomaly == "not-of-the-model");
@@ -216,9 +219,9 @@ TEST_CASE("a crash's site is how it ended and what it said last, without numbers
     Json facts = Json::ObjectOf({{"what", "ended"}, {"how", row.how}, {"stderr", row.log}});
     result.simulation.findings = {{Instant(), "n1", row.kind, std::move(facts), true}};
     CHECK(SiteOf(Summarize(Config(), result).failure) == row.site);
-    // What a checker found comes first, wherever a node crashed.
+    // An anomaly that names no operation shows only at the end.
     result.anomalies = {Saying("Element 5")};
-    CHECK(SiteOf(Summarize(Config(), result).failure).empty());
+    CHECK(SiteOf(Summarize(Config(), result).failure) == row.site);
   }
 }
 

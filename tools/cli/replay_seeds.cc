@@ -32,7 +32,7 @@ struct SeedOutcome {
   ExitStatus status = ExitStatus::kUsage;  // of the replay itself, until Conclude compares the result with `expect`
   Reproduction reproduction = Reproduction::kIncomparable;
   std::string text;
-  ScenarioRun run = {};
+  ScenarioRun run = ScenarioRun();  // with braces, GCC 12 reports an uninitialized member
   bool has_edits = false;
 
   bool outdated = false;  // it does not fail as expected, and need not, since gyre's rules have changed

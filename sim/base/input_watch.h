@@ -17,7 +17,7 @@ void WatchInputs();
 // Lets later runs see a directory that gyre has created, as a replay will.
 void RefreshListings();
 
-// The same for as long as it lives. Afterward, runs see the earlier listings again, and so repeat their digests.
+// A scoped RefreshListings. Afterward, runs see the earlier listings again, and so repeat their digests.
 class OwnListings {
  public:
   OwnListings();

@@ -22,7 +22,7 @@ constexpr std::string_view kSharedDirectories[] = {"/",          "/dev",     "/d
                                                    "/tmp",       "/usr/bin", "/usr/lib", "/usr/local", "/var",
                                                    "/var/cache", "/var/lib", "/var/log", "/var/spool", "/var/tmp"};
 
-// Both lists have sequences of whole path components. A "*" at the end matches an optional version suffix.
+// Both lists have sequences of full path components. A "*" at the end matches an optional version suffix.
 constexpr std::string_view kPackageDirectories[] = {".cargo/registry", ".m2/repository", "dist-packages",
                                                     "go/pkg/mod",      "node_modules",   "site-packages"};
 constexpr std::string_view kOtherDependencies[] = {

@@ -25,7 +25,7 @@ absl::StatusOr<NamedProgram> ReadNamedProgram(std::string_view option, const std
 absl::StatusOr<NamedProgram> ReadServerCommand(std::string_view option, const std::string& text,
                                                const RunOptions& options);
 
-// Lets a server find the programs next to its own, such as those of a virtual environment. The caller's whole PATH
+// Lets a server find the programs next to its own, such as those of a virtual environment. The caller's full PATH
 // would make a seed depend on the terminal. Does nothing if the user has set PATH.
 void ExtendSearchPath(Program* program);
 void ResetSearchPath(Program* program);

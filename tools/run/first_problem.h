@@ -22,9 +22,9 @@ Failure FailureOf(const RunResult& result, const ValueMasker& secrets);
 // The positions in the history of the operations that an anomaly's witness names, ascending.
 std::vector<int64_t> NamedOperations(const Json& witness);
 
-// Those of the first problem.
+// The positions of the operations that the first problem names.
 std::vector<int64_t> OperationsOfFailure(const RunResult& result);
-// When the last of those operations completed.
+// The time at which the last operation of `positions` completed.
 std::optional<Instant> EndOfOperations(const std::vector<int64_t>& positions, const History& history);
 // The position of the first fault, or the size of the history.
 size_t FirstFaultIn(const History& history);

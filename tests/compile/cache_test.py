@@ -44,6 +44,13 @@ class Cache(unittest.TestCase):
                 changed = {"answer.h": FILES["answer.h"].replace("42", "43")}
                 self.assertEqual(self.build(Path(scratch, "third"), compiler, **changed), (43, cached))
 
+    def test_only_a_comment_of_a_header_changes(self):
+        with tempfile.TemporaryDirectory() as scratch:
+            self.cache = Path(scratch, "cache")
+            self.build(Path(scratch, "first"), "g++")
+            changed = {"answer.h": FILES["answer.h"].replace(";", ";  // new"), "other.cc": "int other;\n"}
+            self.assertEqual(self.build(Path(scratch, "second"), "g++", **changed)[0], 42)
+
     def test_a_header_is_replaced_by_an_older_file(self):
         for compiler in "clang++", "g++":
             with self.subTest(compiler), tempfile.TemporaryDirectory() as scratch:

@@ -109,6 +109,9 @@ DigestComparison CompareDigests(const RunRecord& recorded, const std::string& re
     // A changed program reads other files anyway.
     const bool is_same_command = again.program == recorded.program && !HaveOtherWords(recorded.config, again.config);
     if (digests.changed.empty() && is_same_command) digests.changed = NewInputs(recorded, again);
+    const bool has_other_depth = recorded.project_depth > 0 && recorded.project_depth != ProjectDepthOf(again.config);
+    if (digests.changed.empty() && is_same_command && !comparison.digest_equal && has_other_depth)
+      digests.changed = {"the depth of the project's directory"};
     digests.text = Named(digests.changed);
   }
   if (!comparison.comparable) {

@@ -99,6 +99,7 @@ Json ToJson(const RunRecord& record) {
                               {"nodes", std::move(nodes)},
                               {"manifest", std::move(manifest)}});
   if (!record.other_inputs.empty()) json.Set("other-inputs", record.other_inputs);
+  if (record.project_depth > 0) json.Set("project-depth", record.project_depth);
   if (!record.pauses.empty()) json.Set("pauses", ToJson(record.pauses));
   if (record.origin.has_value()) json.Set("origin", ToJson(*record.origin));
   return json;
@@ -149,6 +150,8 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
   }
   if (const Json* hash = MemberOfKind(json, "other-inputs", Json::Kind::kString))
     record.other_inputs = hash->AsString();
+  if (const Json* depth = json.Find("project-depth"); depth != nullptr && depth->is_int())
+    record.project_depth = depth->AsInt();
   record.pauses = SavedPausesFromJson(json.Find("pauses"));
   record.origin = OriginFromJson(json.Find("origin"));
   return record;

@@ -44,6 +44,7 @@ struct RunRecord {
   std::optional<RunOrigin> origin;                               // a seed file has none
   // Only in a seed file (seed_inputs.h).
   std::string other_inputs = {};  // one hash for the environment, and for the files that `manifest` omits
+  int64_t project_depth = 0;      // of the checkout in which a seed file was saved; 0: unknown
   bool is_edited = false;         // someone has changed `config`, so `result` is that of another run
 };
 

@@ -49,7 +49,10 @@ void SummarizeOtherInputs(RunRecord* record) {
            std::filesystem::path(path).lexically_normal().string() != path;
   });
   record->other_inputs = HashOfOtherInputs(whole, *record);
+  record->project_depth = ProjectDepthOf(whole.config);
 }
+
+int64_t ProjectDepthOf(const RunConfig& config) { return std::ranges::count(config.project, '/'); }
 
 std::string HashOfOtherInputs(const RunRecord& run, const RunRecord& saved) {
   const std::map<std::string, std::string> listed(saved.manifest.begin(), saved.manifest.end());
@@ -64,8 +67,6 @@ std::string HashOfOtherInputs(const RunRecord& run, const RunRecord& saved) {
         inputs.insert(Concat(name, "=", value));
     }
   }
-  // Node.js looks at each parent directory, which takes virtual time.
-  inputs.insert(Concat("depth ", std::ranges::count(run.config.project, '/')));
   DigestStream digest;
   for (const std::string& input : inputs) digest.Add(input);
   return digest.Get().Hex().substr(0, 8);

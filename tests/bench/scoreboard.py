@@ -1,0 +1,99 @@
+#!/usr/bin/env python3
+"""Sweeps every known bug, example and fixed version with the settings of `gyre new` (docs/results.md).
+
+Install the systems first: workloads/adapters/install clusters etcd leveldb nats patroni prometheus pysyncobj redis zookeeper
+Consul must be in /usr/local/bin. Each example's README says what the example needs. A system that cannot start is
+counted as "not run".
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import queue
+import re
+import shlex
+import subprocess
+import tempfile
+import tomllib
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from time import monotonic
+from typing import Any
+
+from known_bugs import BUGS, CONTROLS, Bug, prepare, rare_bugs
+
+
+def template_options(gyre: str, bug: Bug) -> list[str]:
+    """The settings that `gyre new` writes for such a project."""
+    with tempfile.TemporaryDirectory() as directory:
+        if bug.cluster:
+            Path(directory, "compose.yaml").write_text("services: {app: {image: app}}")
+        words = [] if "--client" in bug.options else ["python", "workload", *(["--compose", "compose.yaml"] if bug.cluster else [])]
+        subprocess.run([gyre, "new", *words], cwd=directory, check=True, capture_output=True)
+        test = tomllib.loads(Path(directory, "gyre.toml").read_text())["default"]
+    return ["--nemesis", ",".join(test["nemesis"]), *(f"--{key}={test[key]}" for key in ("time-limit", "longest-outage") if key in test)]
+
+
+def outcome_of(bug: Bug, runs: list[dict[str, Any]]) -> tuple[str, str]:
+    """The column that a trial counts in, and the failure's text."""
+    failure = next((f"{run['anomaly']}: {run['text']}" for run in runs if run["valid"] is False), "")
+    if bug in CONTROLS:
+        return "false alarm" if failure else "passed" if any(run["valid"] is True for run in runs) else "no verdict", failure
+    return "missed" if not failure else "found" if re.search(bug.symptom, failure) else "other failure", failure
+
+
+def run_trial(command: list[str], bug: Bug, project: Path, first: int) -> str:
+    """Prints one row, and returns its outcome."""
+    with tempfile.NamedTemporaryFile("r") as out:
+        start = monotonic()
+        done = subprocess.run([*command, "--seeds", f"{first}-{first + 999}", "--out", out.name, *shlex.split(bug.options)],
+                              cwd=project, env={**os.environ, "BUG": bug.planted}, capture_output=True, text=True, check=False)
+        runs = [json.loads(line) for line in Path(out.name).read_text().splitlines()]
+    outcome, text = outcome_of(bug, runs)
+    if not runs and done.returncode != 124:  # the status of `timeout`
+        outcome, text = "not run", " ".join((done.stderr + done.stdout).split())
+    unknown = sum(run["valid"] == "unknown" for run in runs)
+    print(f"{bug.name:24} {first:5} {monotonic() - start:5.1f} s {len(runs):4} seeds {unknown:3} unknown  {outcome:13} {text[:140]!r}",
+          flush=True)
+    return outcome
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("gyre", type=os.path.abspath)
+    parser.add_argument("names", nargs="*", help="rows, or the groups real, planted, example, fixed and rare (default: all but rare)")
+    parser.add_argument("--budget", default="60", metavar="SECONDS", help="for each trial, on one CPU (default: 60)")
+    parser.add_argument("--first-seeds", default="1,1001,2001", help="one for each trial (default: 1,1001,2001)")
+    parser.add_argument("--options", default="", help="more options for each sweep")
+    parser.add_argument("--directory", help="keeps projects and failed runs (default: a temporary directory)")
+    args = parser.parse_intermixed_args()
+    bugs = [bug for bug in BUGS + CONTROLS + rare_bugs() if {bug.name, *bug.name.split("/")} & set(args.names)] if args.names else BUGS + CONTROLS
+    if not bugs:
+        parser.error("no row has such a name")
+    cpus: queue.Queue[int] = queue.Queue()
+    for cpu in os.sched_getaffinity(0):
+        cpus.put(cpu)
+
+    # A trial has one CPU, so its real time is an upper bound of its CPU time.
+    def on_free_cpu(bug: Bug, project: Path, first: int) -> str:
+        options = ([] if bug.name.startswith("rare/") else template_options(args.gyre, bug)) + shlex.split(args.options)
+        cpu = cpus.get()
+        try:
+            return run_trial(["taskset", "-c", str(cpu), "timeout", args.budget, args.gyre, "sweep", "--stop-after", "1", "--jobs", "1",
+                              *options], bug, project, first)
+        finally:
+            cpus.put(cpu)
+
+    with tempfile.TemporaryDirectory() as temporary, ThreadPoolExecutor(cpus.qsize()) as pool:
+        scratch = Path(args.directory or temporary).resolve()
+        scratch.mkdir(exist_ok=True)
+        projects = {bug: prepare(args.gyre, bug, scratch) for bug in bugs}
+        trials = [pool.submit(on_free_cpu, bug, projects[bug], int(first)) for first in args.first_seeds.split(",") for bug in bugs]
+        print("Total:", ", ".join(f"{count} {outcome}" for outcome, count in Counter(trial.result() for trial in trials).most_common()))
+
+
+if __name__ == "__main__":
+    main()

@@ -117,6 +117,8 @@ Fault DrawAimedFault(const Nemesis& nemesis, const NodeNameList& candidates, con
   NemesisOptions options = config.options;
   // Power failures log every file change anyway, so a crash between two system calls costs nothing extra.
   if (name == "power" && draw.Below(3) == 0) options.crash_at = "call";
+  // An idle node reaches no crash point, so it would never be down for long.
+  if (config.options.crash_at == "call" && nemesis.restarts_nodes && draw.Below(2) == 0) options.crash_at = "step";
   if (!target.has_value()) {
     nemesis.begin.draw(candidates, options, draw, &fault);
     return fault;

@@ -14,6 +14,7 @@ namespace gyre {
 using NodeNameList = std::vector<std::string>;
 
 inline constexpr int64_t kMaxLongOutages = 3;  // in one run
+inline constexpr Duration kDefaultLongestOutage = Seconds(3600);
 
 struct EpisodeConfig {
   NemesisOptions options;
@@ -23,12 +24,14 @@ struct EpisodeConfig {
   // broken link.
   std::map<std::string, NodeNameList> allowed;
   std::vector<std::pair<std::string, std::string>> links;  // pairs of services of which one depends on the other
-  NodeNameList dependents;         // the nodes whose connections show dependencies; most clients are not under test
-  NodeNameList upgrade_order;      // the nodes of a rolling upgrade, dependencies first
-  Duration time_limit;             // without slow periods
-  Duration longest_outage;         // 0: outages must fit into the time limit
-  bool has_bursts = false;         // selects bursts.h instead of episodes.h
-  bool expects_operations = true;  // false if no operation may complete for a long time, as with one long test
+  NodeNameList dependents;             // the nodes whose connections show dependencies; most clients are not under test
+  NodeNameList supervised;             // the nodes that restart after an exit
+  NodeNameList upgrade_order;          // the nodes of a rolling upgrade, dependencies first
+  Duration time_limit;                 // without slow periods
+  Duration longest_outage;             // 0: outages must fit into the time limit
+  bool has_bursts = false;             // selects bursts.h instead of episodes.h
+  bool expects_operations = true;      // false if no operation may complete for a long time, as with one long test
+  uint64_t seeds_per_random_seed = 4;  // the last of so many seeds does not follow the plan (outage_plan.h)
 };
 
 }  // namespace gyre

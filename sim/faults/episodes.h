@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/faults/crash_tour.h"
 #include "sim/faults/fault_scheduler.h"
 #include "sim/faults/long_outage.h"
 #include "sim/faults/outage_plan.h"
@@ -26,7 +27,8 @@ class Episodes final : public FaultScheduler {
   std::map<std::string, bool> planned_outages() const override { return tried_; }
 
  private:
-  enum class State : uint8_t { kRecovering, kCalm, kAwaitingLogLine, kHolding, kOutlasting, kLingering };
+  enum class State : uint8_t { kRecovering, kCalm, kAwaitingLogLine, kHolding, kOutlasting, kLingering, kTouring };
+  static constexpr int kMaxCrashesOfTour = 6;
   struct Target {
     NodeNameList group;
     std::optional<std::string> node;  // nullopt: the fault draws its own nodes
@@ -34,20 +36,23 @@ class Episodes final : public FaultScheduler {
 
   void AwaitService(const SystemView& view);
   void BeginEpisode(const SystemView& view, const std::optional<std::string>& logger);
-  bool BeginPlannedOutage(const SystemView& view);
   void ChooseKinds(const SystemView& view);
   void EndEpisode();
   void StrikeAgain(const SystemView& view);
   bool WantsUpgrade(const SystemView& view) const;
   void UpgradeNext();
   Target ChooseTarget(const SystemView& view, const NodeNameList& group);
-  void Inject(const Nemesis& nemesis, const Target& target, const SystemView& view,
-              const PlannedOutage* outage = nullptr);
-  void Hold(const Fault& fault, const SystemView& view, const PlannedOutage* outage);
+  void InjectRandom(const Nemesis& nemesis, const Target& target, const SystemView& view);
+  void Inject(Fault fault, const Target& target, const SystemView& view, const PlanEntry* entry);
+  void Open(Fault fault);
+  void Hold(const Fault& fault, const SystemView& view, const PlanEntry* entry);
   void AwaitReaction(const SystemView& view);
   void BeginLongOutage(LongOutage::Goal goal, const SystemView& view);
   void ContinueLongOutage(const SystemView& view);
   void InjectSecond(const SystemView& view);
+  // Returns whether a second fault of that kind overlaps the first. Otherwise it heals the first.
+  bool PrepareSecond(const Nemesis& kind, const SystemView& view);
+  void ShortenOverlap();
   void Heal();
   void Enter(State state, Duration until);
   // A kind of this seed that can target some node of `group`, or nullptr.
@@ -55,6 +60,19 @@ class Episodes final : public FaultScheduler {
   NodeNameList TargetsIn(const NodeNameList& group, const Nemesis& kind, const SystemView& view) const;
   Duration Magnitude(Duration least, Duration most);
   bool OneIn(uint64_t count) { return draw_.Below(count) == 0; }
+  Duration TimeLimit() const { return config_.time_limit + pace_.ExtensionAt(earliest_); }
+  // Whether slow periods may extend the run by this much more.
+  bool HasRoomFor(Duration time) const;
+  bool MayOutlast() const { return may_outlast_ && steps_.empty() && HasRoomFor(config_.longest_outage); }
+
+  // planned_episodes.cc
+  void ListPlan(const SystemView& view);
+  bool BeginStep(const SystemView& view);
+  std::string NodeFor(const PlanEntry& entry, const SystemView& view);
+  void InjectEntry(const PlanEntry& entry, const SystemView& view);
+  void InjectPair(const SystemView& view);
+  void ContinueTour(const SystemView& view);
+  void PaceSteps(const SystemView& view);
 
   const uint64_t seed_;
   const EpisodeConfig config_;
@@ -66,9 +84,7 @@ class Episodes final : public FaultScheduler {
   size_t kind_count_ = 0;
   std::vector<const Nemesis*> kinds_;  // the first `kind_count_` that can act
   bool is_idle_ = false;               // no kind can act, so the results should say that the faults had no effect
-  OutagePlan plan_;                    // without the outages that have begun
-  std::map<std::string, bool> tried_;
-  const Nemesis* again_ = nullptr;  // hits the last target while it recovers
+  const Nemesis* again_ = nullptr;     // hits the last target while it recovers
   uint64_t episodes_ = 0;
   size_t upgraded_ = 0;  // nodes of EpisodeConfig::upgrade_order
   std::optional<Duration> next_look_ = Duration();
@@ -95,7 +111,18 @@ class Episodes final : public FaultScheduler {
   int64_t long_outages_ = 0;
   std::optional<Duration> outlasts_from_;  // the first fault after this time is held for a drawn time
   std::optional<LongOutage> long_outage_;
-  Duration time_limit_;  // grows by the slow periods
+  Pace pace_;
+
+  std::vector<PlanEntry> plan_;  // until `tried_` lists it
+  std::map<std::string, bool> tried_;
+  std::vector<PlanStep> steps_;   // of this seed, without those that have begun
+  std::optional<PlanStep> step_;  // of the current episode
+  bool follows_plan_;             // until the first random episode
+  Duration paced_from_;           // the last change that clients should observe at the full rate
+  CrashTour tour_;
+  int crashes_left_ = 0;
+  Duration tour_end_;
+  uint64_t last_tour_event_ = 0;
 
   // Only valid during Look.
   Duration earliest_;

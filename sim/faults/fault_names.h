@@ -18,6 +18,7 @@ inline constexpr char kMember[] = "member";
 inline constexpr char kPartition[] = "partition";
 inline constexpr char kPause[] = "pause";
 inline constexpr char kPower[] = "power";
+inline constexpr char kReplace[] = "replace";
 inline constexpr char kReset[] = "reset";
 inline constexpr char kRestart[] = "restart";
 inline constexpr char kSlow[] = "slow";

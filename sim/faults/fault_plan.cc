@@ -8,6 +8,8 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/faults/active_faults.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -147,6 +149,29 @@ std::vector<Fault> Healing(const std::vector<Fault>& plan, Duration at) {
     if (std::any_of(plan.begin(), plan.end(), begins)) healing.push_back(EndOf(nemesis, at));
   }
   return healing;
+}
+
+Duration BackoffAfter(Duration outage) {
+  return std::min(outage, Seconds(120)) + std::min(outage, Seconds(10));  // the second part is for catching up
+}
+
+Duration EndOfBackoff(const std::vector<Fault>& faults, Duration healed) {
+  Duration last;
+  const auto add = [&](const std::vector<Fault>& ended, Duration at) {
+    for (const Fault& begun : ended) {
+      if (begun.f != act_name::kSkewClock) last = std::max(last, at + BackoffAfter(at - begun.at));
+    }
+  };
+  ActiveFaults active;
+  for (const Fault& fault : faults) {
+    if (IsBeginning(fault)) {
+      active.Begin(fault);
+    } else {
+      add(active.End(fault), fault.at);
+    }
+  }
+  for (const Nemesis& nemesis : Nemeses()) add(active.Of(nemesis), healed);
+  return last;
 }
 
 std::optional<Fault> WithoutNode(const std::string& node, Fault fault) {

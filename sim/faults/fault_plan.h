@@ -50,4 +50,9 @@ std::vector<Fault> Merged(std::vector<Fault> plan, const std::vector<Fault>& oth
 // The fault without comments, and with its fields in one order. Equal JSON then gives equal runs and digests.
 Fault Canonical(const Fault& fault, const std::vector<std::string>& nodes);
 
+// How long after such an outage a correct peer may still wait. Each retry doubles its delay, up to TCP's 120 s.
+Duration BackoffAfter(Duration outage);
+// The time at which the backoff after each of these faults is over. The faults that have no end last until `healed`.
+Duration EndOfBackoff(const std::vector<Fault>& faults, Duration healed);
+
 }  // namespace gyre

@@ -22,6 +22,7 @@ struct SystemView {
     uint64_t sent = 0;      // messages and packets
     bool has_child = true;  // a process
     bool uses_tcp = true;
+    const CrashSites* crash_sites = nullptr;  // borrowed
   };
   Duration now;
   std::optional<Duration> served_since;  // as in ServiceWatch

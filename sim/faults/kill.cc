@@ -28,7 +28,7 @@ std::vector<std::string> KillCoverage(const NemesisOptions& options, size_t) {
 absl::StatusOr<NemesisRecord> Kill(const Fault& fault, Cluster& cluster) {
   const uint64_t changes = CrashPointOf(fault);
   Json killed = ActOnNodes(fault, cluster, changes > 0 ? "killed-at-change" : "killed",
-                           [&](uint32_t node) { return cluster.End(node, {.changes = changes}); });
+                           [&](uint32_t node) { return cluster.End(node, CrashOf(fault)); });
   if (!killed.AsObject().empty()) cluster.TookPlace(Concat("kill ", fault.kind));
   return NemesisRecord{fault.kind, std::move(killed)};
 }
@@ -117,7 +117,7 @@ extern constinit const Nemesis kKillNemesis{
     .coverage = KillCoverage,
     .begin = {.f = act_name::kKill,
               .example = R"({"at": 0, "f": "kill", "kind": "one", "nodes": ["n1"]})",
-              .members = "nodes changes",
+              .members = "nodes changes site",
               .apply = Kill,
               .draw = DrawKill,
               .problem = ProblemWithKill,

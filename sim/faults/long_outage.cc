@@ -28,51 +28,56 @@ uint64_t DrawBudget(Duration time_limit, const SystemView& view, Draw& draw) {
 }  // namespace
 
 LongOutage::LongOutage(Goal goal, const EpisodeConfig& config, const SystemView& view, Duration begun,
-                       Duration earliest, Draw& draw, std::vector<Duration>* pace_changes)
+                       Duration earliest, Draw& draw, Pace* pace)
     : goal_(goal),
       begun_(begun),
+      pace_(pace),
+      checkpoint_(kEarliestReaction / 2),
       takeovers_(view.takeovers),
       other_signs_(view.other_signs),
       next_sign_(begun + kEarliestReaction) {
-  const Duration longest = LongestOutageOf(config);
-  CHECK(longest > kLongestOrdinaryHold);
-  const bool is_drawn = goal == Goal::kDrawnTime || (goal == Goal::kGivingUp && draw.Below(2) == 0);
+  // Clients return to the full rate for the last second of a planned outage.
+  const bool is_planned = goal >= Goal::kPlannedTime;
+  const Duration longest = is_planned ? PlannedOutageOf(config) - Seconds(1) : LongestOutageOf(config);
+  CHECK(LongestOutageOf(config) > kLongestOrdinaryHold);
+  const bool is_drawn = goal == Goal::kDrawnTime;
   until_ = begun + (is_drawn ? Duration(DrawMagnitude(kLongestOrdinaryHold.ns(), longest.ns(), draw)) : longest);
   if (config.longest_outage == Duration()) return;
-  last_event_ = view.events + DrawBudget(config.time_limit, view, draw);
-  slow_since_ = earliest;
-  pace_changes->push_back(earliest);
+  if (!is_planned) last_event_ = view.events + DrawBudget(config.time_limit, view, draw);
+  pace->BeginSlowPeriod(earliest);
 }
 
-LongOutage::Status LongOutage::Look(const SystemView& view, Duration earliest, Draw& draw,
-                                    std::vector<Duration>* pace_changes) {
+// Slowed clients cost the same in each doubling of the time. So the growth between two doublings is the idle cost.
+bool LongOutage::IsTooExpensive(const SystemView& view) {
+  constexpr Duration kPastCommonTimeouts = Seconds(40);
+  if (goal_ != Goal::kPlannedTimeIfCheap || !pace_->is_slow() || view.now < begun_ + checkpoint_) return false;
+  const Duration held = std::exchange(checkpoint_, checkpoint_ * 2);
+  events_.push_back(static_cast<int64_t>(view.events));
+  // Operations that still fail may be waiting for a failover.
+  const bool has_reacted = held >= kPastCommonTimeouts || view.served_since >= begun_ + held / 2;
+  if (events_.size() < 3 || !has_reacted) return false;
+  const auto latest = events_.rbegin();
+  const int64_t idle_in_quarter = latest[0] - 2 * latest[1] + latest[2];
+  const int64_t quarters_left = (until_ - view.now).ns() * 4 / held.ns();
+  return idle_in_quarter * quarters_left > kEventsOfCheapWait && latest[0] - events_[0] > kEventsOfCheapWait / 8;
+}
+
+LongOutage::Status LongOutage::Look(const SystemView& view, Duration earliest, Draw& draw) {
   const bool is_late = view.now >= begun_ + kEarliestReaction;
   const bool has_takeover = std::exchange(takeovers_, view.takeovers) != view.takeovers && is_late;
-  const bool has_sign = std::exchange(other_signs_, view.other_signs) != view.other_signs && view.now >= next_sign_;
-  const bool is_long = goal_ != Goal::kGivingUp || view.now >= begun_ + kLongestOrdinaryHold;
-  Status status = view.now >= until_ || (view.events >= last_event_ && is_long) ? Status::kOver : Status::kHolding;
-  if (has_takeover && goal_ != Goal::kGivingUp && (goal_ == Goal::kTakeover || draw.Below(2) == 0))
-    status = Status::kReacted;
-  if (has_sign && goal_ == Goal::kDrawnTime && draw.Below(8) == 0) status = Status::kReacted;
+  const bool has_sign = std::exchange(other_signs_, view.other_signs) != view.other_signs && view.now >= next_sign_ &&
+                        goal_ < Goal::kPlannedTime;
+  if (has_takeover && (goal_ == Goal::kTakeover || (goal_ == Goal::kDrawnTime && draw.Below(2) == 0)))
+    return Status::kReacted;
+  if (has_sign && goal_ == Goal::kDrawnTime && draw.Below(8) == 0) return Status::kReacted;
+  if (view.now >= until_) return Status::kOver;
+  if (view.events >= last_event_ || IsTooExpensive(view)) return Status::kTooExpensive;
   if (has_sign) next_sign_ = view.now + (view.now - begun_) / 2;
-  if (status != Status::kHolding) {
-    End(earliest, pace_changes);
-  } else if ((has_takeover || has_sign) && goal_ != Goal::kGivingUp && slow_since_.has_value() &&
-             ++reactions_ <= kMaxReactions) {
-    // A new slow period starts at the full rate, so clients observe the reaction closely.
-    End(earliest, pace_changes);
+  if ((has_takeover || has_sign) && pace_->is_slow() && ++reactions_ <= kMaxReactions) {
     PROBE("episodes: a reaction restarts the slow period");
-    slow_since_ = pace_changes->back();
-    pace_changes->push_back(*slow_since_);
+    pace_->BeginSlowPeriod(earliest);
   }
-  return status;
-}
-
-void LongOutage::End(Duration earliest, std::vector<Duration>* pace_changes) {
-  if (!slow_since_.has_value()) return;
-  pace_changes->push_back(std::max(earliest, *slow_since_));
-  extension_ = extension_ + (pace_changes->back() - *slow_since_);
-  slow_since_.reset();
+  return Status::kHolding;
 }
 
 Duration LongOutage::next_look(Duration now) const {

@@ -3,10 +3,10 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <vector>
 
 #include "sim/faults/fault_scheduler.h"
+#include "sim/faults/pace.h"
 
 namespace gyre {
 
@@ -17,34 +17,45 @@ inline Duration LongestOutageOf(const EpisodeConfig& config) {
   return config.longest_outage > Duration() ? config.longest_outage : config.time_limit / 2;
 }
 
+// The length of the plan's long entries. An hour for each node and kind would leave no time for other faults, and
+// six minutes outlast the common timeout of five.
+inline Duration PlannedOutageOf(const EpisodeConfig& config) {
+  return config.longest_outage == kDefaultLongestOutage ? Seconds(360) : LongestOutageOf(config);
+}
+
+// A few seconds of CPU time.
+inline constexpr int64_t kEventsOfCheapWait = 20'000;
+
 class LongOutage {
  public:
   enum class Goal : uint8_t {
     kDrawnTime,  // a reaction ends the outage only sometimes, because later timeouts are of interest too
     kTakeover,
-    kGivingUp,  // of a dependent: half of these last as long as allowed, and no reaction ends them
+    kPlannedTime,
+    kPlannedTimeIfCheap,
   };
-  enum class Status : uint8_t { kHolding, kReacted, kOver };
+  enum class Status : uint8_t { kHolding, kReacted, kOver, kTooExpensive };
 
-  // The outage began at `begun`, and is held from `earliest` on. Appends to `pace_changes`.
+  // The outage began at `begun`, and is held from `earliest` on. `pace` is borrowed.
   // REQUIRES: LongestOutageOf(config) > kLongestOrdinaryHold.
   LongOutage(Goal goal, const EpisodeConfig& config, const SystemView& view, Duration begun, Duration earliest,
-             Draw& draw, std::vector<Duration>* pace_changes);
+             Draw& draw, Pace* pace);
 
   // Any status but kHolding is final.
-  Status Look(const SystemView& view, Duration earliest, Draw& draw, std::vector<Duration>* pace_changes);
-  void End(Duration earliest, std::vector<Duration>* pace_changes);
+  Status Look(const SystemView& view, Duration earliest, Draw& draw);
   Duration next_look(Duration now) const;
-  // The time that the finished slow periods have added to the run.
-  Duration extension() const { return extension_; }
 
  private:
+  bool IsTooExpensive(const SystemView& view);
+
   const Goal goal_;
   const Duration begun_;
   Duration until_;
   uint64_t last_event_ = UINT64_MAX;
-  std::optional<Duration> slow_since_;
-  Duration extension_;
+  Pace* const pace_;
+  // The cost of waiting is measured between checkpoints, whose distance from `begun_` doubles.
+  Duration checkpoint_;
+  std::vector<int64_t> events_;  // at each checkpoint
   uint64_t takeovers_;
   uint64_t other_signs_;
   Duration next_sign_;  // earlier signs are ignored, or a node with many kinds of log lines would keep clients fast

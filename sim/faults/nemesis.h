@@ -89,7 +89,7 @@ class Cluster {
   // Returns whether the node had a connection.
   virtual bool ResetConnections(uint32_t node) = 0;
   // As in ConnectionCuts::Set.
-  virtual void CutNewConnections(uint32_t node, std::vector<int64_t> messages) = 0;
+  virtual void CutNewConnections(uint32_t node, std::vector<int64_t> messages, int64_t later) = 0;
   // As in HangUps::Enable.
   virtual bool SetHangUps(uint32_t node, bool is_on, std::set<uint32_t> from) = 0;
   virtual bool Pause(uint32_t node) = 0;

@@ -1,36 +1,49 @@
-// The plan of outages: consecutive seeds go through all pairs of a target and a kind of outage, short and long, before
-// any pair is repeated. A seed finds its pairs from its number alone (docs/reference/faults.md). Plain functions.
+// The plan of faults: consecutive seeds go through each node with each kind of fault, and then through pairs of these.
+// The plan follows from the configuration, and a seed finds its part from its number (docs/reference/faults.md).
 #pragma once
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/faults/fault_scheduler.h"
 
 namespace gyre {
 
-struct PlannedOutage {
-  std::string name;  // for people: "db refused long"
-  NodeNameList group;
-  std::vector<const Nemesis*> kinds;  // any of these causes the outage
+struct PlanEntry {
+  enum class Aim : uint8_t { kNode, kLeader, kAll };
+
+  std::string name;  // for people: "db lag into"
+  const Nemesis* kind = nullptr;
+  std::string_view way;  // the direction or form of the fault; may be empty
   bool is_long = false;
-  bool is_of_dependency = false;
-  bool hits_leader = true;  // otherwise another replica
+  NodeNameList group;  // the replicas that the kind may affect
+  Aim aim = Aim::kNode;
+  std::string node;  // for kNode
 };
 
-struct OutagePlan {
-  std::vector<std::string> names;  // of all pairs; empty if the system has neither dependencies nor replicas
-  // The pairs of this seed.
-  std::optional<PlannedOutage> short_outage = {};
-  std::optional<PlannedOutage> long_outage = {};
+// The `way` of an entry that is a series of crashes (crash_tour.h).
+inline constexpr std::string_view kAtFileChanges = "at file changes";
+// Joins the names of a pair.
+inline constexpr std::string_view kPairSeparator = " + ";
+
+// One episode of a seed.
+struct PlanStep {
+  PlanEntry entry;
+  std::optional<PlanEntry> second = {};
+  bool may_end_early = true;  // a long entry, if the system is busy while idle; the entry then does not count as tried
 };
 
-// Only odd seeds have pairs of a cluster, because a sweep gives many even seeds another schedule.
-OutagePlan PlanOutages(uint64_t seed, const EpisodeConfig& config, const SystemView& view);
+// The short entries in their order, and then the long ones.
+std::vector<PlanEntry> PlanOf(const EpisodeConfig& config);
+// Empty for the seeds that have only random faults.
+std::vector<PlanStep> StepsOf(uint64_t seed, const std::vector<PlanEntry>& plan, const EpisodeConfig& config);
 
-// A fault of that kind against `node`, with details that suit the outage.
-Fault DrawPlannedFault(const PlannedOutage& outage, const Nemesis& kind, const std::string& node,
-                       const EpisodeConfig& config, Draw& draw);
+// The nodes at which the entry may aim, and on which it would have an effect.
+NodeNameList TargetsOf(const PlanEntry& entry, const EpisodeConfig& config, const SystemView& view);
+
+// `node` is one of TargetsOf.
+Fault DrawPlannedFault(const PlanEntry& entry, const std::string& node, const EpisodeConfig& config, Draw& draw);
 
 }  // namespace gyre

@@ -23,7 +23,7 @@ std::string ProblemWithFailure(const Fault& fault, const std::vector<std::string
 absl::StatusOr<NemesisRecord> Fail(const Fault& fault, Cluster& cluster) {
   const uint64_t changes = CrashPointOf(fault);
   Json failed = ActOnNodes(fault, cluster, changes > 0 ? "fails-at-change" : "failed", [&](uint32_t node) {
-    return cluster.End(node, {.loses_power = true, .changes = changes});
+    return cluster.End(node, CrashOf(fault));
   });
   if (!failed.AsObject().empty()) cluster.TookPlace(Concat("power ", fault.kind));
   return NemesisRecord{fault.kind, std::move(failed)};
@@ -69,7 +69,7 @@ extern constinit const Nemesis kPowerNemesis{
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("power", options); },
     .begin = {.f = act_name::kPowerOff,
               .example = R"({"at": 0, "f": "power-off", "kind": "one", "nodes": ["n1"]})",
-              .members = "nodes changes",
+              .members = "nodes changes site",
               .apply = Fail,
               .draw = DrawFailure,
               .problem = ProblemWithFailure,

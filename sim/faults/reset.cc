@@ -13,6 +13,7 @@ namespace {
 
 constexpr char kResetEvery[] = "every";
 constexpr char kCuts[] = "cuts";
+constexpr char kLaterCuts[] = "later-cuts";
 constexpr Duration kShortestResetInterval = Milliseconds(1);
 
 void DrawResets(const std::vector<std::string>& nodes, const NemesisOptions& options, Draw& draw, Fault* fault) {
@@ -28,12 +29,19 @@ std::vector<int64_t> CutsOf(const Fault& fault) {
   return messages;
 }
 
+int64_t LaterCutsOf(const Fault& fault) {
+  const Json* messages = fault.details.Find(kLaterCuts);
+  return messages == nullptr ? 0 : messages->AsInt();
+}
+
 std::string ProblemWithResets(const Fault& fault, const std::vector<std::string>& nodes) {
   const auto is_count = [](const Json& each) { return each.is_int() && each.AsInt() > 0; };
   if (const Json* cuts = fault.details.Find(kCuts);
       cuts && (!cuts->is_array() || !std::ranges::all_of(cuts->AsArray(), is_count))) {
     return "needs a list of message counts in \"cuts\", such as [1, 3]";
   }
+  if (const Json* later = fault.details.Find(kLaterCuts); later != nullptr && !is_count(*later))
+    return "needs a message count of 1 or more in \"later-cuts\"";
   const Json* every = fault.details.Find(kResetEvery);
   const bool is_time = every == nullptr || (every->is_int() && every->AsInt() >= kShortestResetInterval.ns() &&
                                             every->AsInt() <= kYear.ns());
@@ -44,7 +52,8 @@ std::string ResetsInWords(const Fault& fault) {
   const Json* every = fault.details.Find(kResetEvery);
   const std::vector<int64_t> cuts = CutsOf(fault);
   return Concat(NodesInWords(fault), every == nullptr ? "" : Concat(", every ", RoundedText(Duration(every->AsInt()))),
-                cuts.empty() ? "" : ", then new connections after message ", absl::StrJoin(cuts, ", "));
+                cuts.empty() ? "" : ", then new connections after message ", absl::StrJoin(cuts, ", "),
+                LaterCutsOf(fault) == 0 ? "" : Concat(", then each connection after message ", LaterCutsOf(fault)));
 }
 
 absl::StatusOr<NemesisRecord> ResetConnections(const Fault& fault, Cluster& cluster) {
@@ -59,7 +68,7 @@ absl::StatusOr<NemesisRecord> ResetConnections(const Fault& fault, Cluster& clus
 
 absl::StatusOr<NemesisRecord> StartResets(const Fault& fault, Cluster& cluster) {
   ActOnNodes(fault, cluster, "", [&](uint32_t node) {
-    cluster.CutNewConnections(node, CutsOf(fault));
+    cluster.CutNewConnections(node, CutsOf(fault), LaterCutsOf(fault));
     return true;
   });
   return ResetConnections(fault, cluster);
@@ -68,7 +77,7 @@ absl::StatusOr<NemesisRecord> StartResets(const Fault& fault, Cluster& cluster) 
 // The end also cancels the repetition (Cluster::Later).
 absl::StatusOr<NemesisRecord> StopResets(const Fault&, Cluster& cluster) {
   for (uint32_t node = 0; node < cluster.nodes().size(); ++node) {
-    if (cluster.Concerns(node)) cluster.CutNewConnections(node, {});
+    if (cluster.Concerns(node)) cluster.CutNewConnections(node, {}, 0);
   }
   return NemesisRecord{Json(), "resets-ended"};
 }
@@ -82,7 +91,7 @@ extern constinit const Nemesis kResetNemesis{
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("reset", options); },
     .begin = {.f = "start-resets",
               .example = R"({"at": 0, "f": "start-resets", "kind": "one", "nodes": ["n1"]})",
-              .members = "nodes every cuts",
+              .members = "nodes every cuts later-cuts",
               .apply = StartResets,
               .draw = DrawResets,
               .problem = ProblemWithResets,

@@ -51,6 +51,7 @@ class ProcessNode : public Node, public Machine {
   Duration real_time_ahead() const override;
   void CutPower() override { is_power_cut_ = true; }
   void CrashAt(const Crash& crash) override;
+  const CrashSites* crash_sites() const override;
   std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) override;
   std::optional<Json> DamageFile(const FileDamage& damage) override;
   Duration Terminate() override;

@@ -61,10 +61,9 @@ void ProcessNode::LoseUnsynced(int64_t now, StepResult* result) {
   result->findings.push_back({"power", Json::ObjectOf({{"what", "power"}, {"lost", loss.lost}})});
 }
 
-void ProcessNode::CrashAt(const Crash& crash) {
-  CHECK(crash.changes > 0);
-  disk_->CrashAt(crash);
-}
+void ProcessNode::CrashAt(const Crash& crash) { disk_->CrashAt(crash); }
+
+const CrashSites* ProcessNode::crash_sites() const { return disk_ == nullptr ? nullptr : &disk_->crash_sites(); }
 
 std::vector<NodeFinding> ProcessNode::SetDiskFault(DiskFault fault, uint64_t chance) {
   if (disk_ == nullptr) return {};  // the run only repairs disks, and breaks none

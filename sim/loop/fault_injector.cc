@@ -104,9 +104,7 @@ void FaultInjector::RunScheduler(Instant last) {
     const Instant earliest = std::max(now, system_.servers->horizon()) + Microseconds(1);
     const FaultOrders planned = scheduler_->Look(ViewAt(now), earliest - start_);
     if (planned.faults.empty() && planned.pace_changes.empty()) continue;
-    for (const Duration change : planned.pace_changes) {
-      pace_changes_.push_back(pace_changes_.empty() ? change : std::max(change, pace_changes_.back()));
-    }
+    pace_changes_.insert(pace_changes_.end(), planned.pace_changes.begin(), planned.pace_changes.end());
     AddToPlan(planned.faults, now);
   }
 }
@@ -144,8 +142,12 @@ SystemView FaultInjector::ViewAt(Instant now) const {
       const auto node = static_cast<uint32_t>(std::ranges::find(*system_.nodes, name) - system_.nodes->begin());
       Servers& servers = *system_.servers;
       const bool is_up = !servers.IsKilled(node) && !servers.IsStopped(node) && !system_.harness->IsReviving(node);
-      view.nodes[name] = {servers.leads(node), is_up, system_.transit->sent_by(NodeId(node)),
-                          servers.HasChildProcess(node), tcp_users_.contains(node)};
+      view.nodes[name] = {servers.leads(node),
+                          is_up,
+                          system_.transit->sent_by(NodeId(node)),
+                          servers.HasChildProcess(node),
+                          tcp_users_.contains(node),
+                          servers.CrashSitesOf(node)};
     }
   };
   for (const NodeNameList& group : config_->episodes->groups) add(group);
@@ -202,6 +204,11 @@ void FaultInjector::HealAll(Instant now) {
   queue_->ClearAlarm(alarm_);
   queue_->ClearAlarm(pace_alarm_);
   for (const Fault& heal : Healing(Past(), now - start_)) Apply(heal, now, Origin::kHealing);
+}
+
+Instant FaultInjector::ConvergedAt(Instant healed) const {
+  const Instant earliest = healed + config_->recovery;
+  return config_->awaits_backoff ? std::max(earliest, start_ + EndOfBackoff(Past(), healed - start_)) : earliest;
 }
 
 void FaultInjector::OnLaterActs(Instant now) {

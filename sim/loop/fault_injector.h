@@ -48,6 +48,8 @@ class FaultInjector {
   // Ends all faults for good. Another call has an effect only after a request.
   void HealAll(Instant now);
   std::optional<Instant> healed_at() const { return healed_at_; }
+  // When the final phase may begin, if all faults were healed at that time.
+  Instant ConvergedAt(Instant healed) const;
 
   // Both include the additions of the scheduler.
   const std::vector<Fault>& plan() const { return plan_; }

@@ -63,8 +63,8 @@ class FaultTarget : public Cluster {
   bool Stop(uint32_t node, Successor successor) override { return servers_.Stop(node, successor, now_); }
   bool IsStoppedFor(uint32_t node, Successor successor) override { return servers_.successor(node) == successor; }
   bool ResetConnections(uint32_t node) override { return servers_.ResetConnections(node, now_); }
-  void CutNewConnections(uint32_t node, std::vector<int64_t> messages) override {
-    system_.packets->cuts().Set(node, std::move(messages));
+  void CutNewConnections(uint32_t node, std::vector<int64_t> messages, int64_t later) override {
+    system_.packets->cuts().Set(node, std::move(messages), later);
   }
   bool SetHangUps(uint32_t node, bool is_on, std::set<uint32_t> from) override {
     return system_.packets->hang_ups().Enable(node, is_on, std::move(from));

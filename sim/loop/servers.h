@@ -159,6 +159,7 @@ class Servers {
   std::vector<uint32_t> UnstableNodes(Instant now) const;
   bool IsSupervised(uint32_t node) const { return servers_[node].policy.has_value(); }
   bool HasChildProcess(uint32_t node) { return death(node).empty() && MachineOf(node).HasChildProcess(); }
+  const CrashSites* CrashSitesOf(uint32_t node) { return MachineOf(node).crash_sites(); }
   const Assertions& assertions() const { return assertions_; }
   // The clients that still run and have exchanged no message. A client that uses messages may run until the end, as a
   // node does.

@@ -482,7 +482,7 @@ void Simulation::Enter(Phase phase, Instant now) {
       record.text = "recovery";
       faults_.HealAll(now);
       clients_.StartPhase(std::move(final_generator_),
-                          converges_ || has_faults ? now + config_.recovery : now);
+                          converges_ || has_faults ? faults_.ConvergedAt(now) : now);
       break;
     case Phase::kFinal:
     case Phase::kAwaitTests:

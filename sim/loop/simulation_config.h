@@ -50,6 +50,7 @@ struct SimulationConfig {
   Duration setup_report;
   Duration client_timeout = Seconds(600);  // for client programs to exit after the workload ends
   Duration recovery = Seconds(10);         // virtual pause before the final phase
+  bool awaits_backoff = false;             // that pause is longer after a long fault
   // Sorted by time, and applied during the main phase. All faults are healed before the final phase.
   std::vector<Fault> faults;
   // The beginnings and ends of slow periods, alternating, in the main phase. Clients slow down during a long outage,

@@ -4,9 +4,9 @@
 
 namespace gyre {
 
-void ConnectionCuts::Set(uint32_t node, std::vector<int64_t> messages) {
+void ConnectionCuts::Set(uint32_t node, std::vector<int64_t> messages, int64_t later) {
   plans_.erase(node);
-  if (!messages.empty()) plans_.emplace(node, Plan{std::move(messages)});
+  if (!messages.empty() || later > 0) plans_.emplace(node, Plan{std::move(messages), later});
 }
 
 bool ConnectionCuts::OnSend(const Packet& packet) {
@@ -16,7 +16,8 @@ bool ConnectionCuts::OnSend(const Packet& packet) {
     if (node != packet.src && node != packet.dest) continue;
     if (packet.kind == Packet::Kind::kAccept) {
       const size_t number = plan.connections[node == packet.src ? packet.dest : packet.src]++;
-      if (number < plan.messages.size()) plan.left[packet.connection] = plan.messages[number];
+      const int64_t messages = number < plan.messages.size() ? plan.messages[number] : plan.later;
+      if (messages > 0) plan.left[packet.connection] = messages;
     }
     const auto left = plan.left.find(packet.connection);
     if (left == plan.left.end() || packet.bytes.empty() || --left->second > 0) break;

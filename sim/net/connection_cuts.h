@@ -13,9 +13,9 @@ namespace gyre {
 
 class ConnectionCuts {
  public:
-  // The i-th new connection between the node and each peer is reset after `messages[i]` messages. An empty list ends
-  // that.
-  void Set(uint32_t node, std::vector<int64_t> messages);
+  // The i-th new connection between the node and each peer is reset after `messages[i]` messages. All later ones are
+  // reset after `later` messages, unless that is 0.
+  void Set(uint32_t node, std::vector<int64_t> messages, int64_t later);
   // Returns false if the packet's connection has just been cut.
   bool OnSend(const Packet& packet);
   // The reset that follows the last message of each connection that is cut now.
@@ -24,6 +24,7 @@ class ConnectionCuts {
  private:
   struct Plan {
     std::vector<int64_t> messages;
+    int64_t later = 0;
     std::map<uint32_t, size_t> connections = {};  // so far, by peer
     std::map<ConnectionId, int64_t> left = {};    // messages
   };

@@ -16,6 +16,7 @@ class IdleMachine final : public Machine {
   Duration real_time_ahead() const override { return ahead_; }
   void CutPower() override {}
   void CrashAt(const Crash&) override {}
+  const CrashSites* crash_sites() const override { return nullptr; }
   std::vector<NodeFinding> SetDiskFault(DiskFault, uint64_t) override { return {}; }
   std::optional<Json> DamageFile(const FileDamage&) override { return std::nullopt; }
   Duration Terminate() override { return Duration(); }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,7 +20,12 @@ struct Crash {
   bool loses_power = false;  // not only its programs end, but its machine: what was not synced may be gone
   // It ends in a step to come, before so many changes and syncs of files; 0: at once.
   uint64_t changes = 0;
+  std::string site = {};  // only the changes at this crash site count; empty: all
 };
+
+// How often a node has reached each crash site. A site is a change or sync of a file together with the one before it:
+// "write .db after fsync .log".
+using CrashSites = std::map<std::string, uint64_t>;
 
 // The faults of a node's disk (sim/faults/disk_faults.h).
 enum class DiskFault : uint8_t { kNone, kFlippedBit, kFsyncError, kFull, kReadError, kSlow };
@@ -80,8 +86,10 @@ class Machine {
   // Makes the next Node::Kill a power failure. The node may have ended before. Its next start finds only the data that
   // was on disk, and the findings of Kill say what was lost.
   virtual void CutPower() = 0;
-  // The node ends in a later step, if it gets that far. REQUIRES: started, alive, and crash.changes > 0.
+  // The node ends in a later step, if it gets that far. A crash without `changes` cancels that. REQUIRES: started.
   virtual void CrashAt(const Crash& crash) = 0;
+  // Of all incarnations. nullptr if the run does not track file changes.
+  virtual const CrashSites* crash_sites() const = 0;
   // Depending on its kind, the fault holds until the next one, or occurs once. `chance` chooses the damaged place.
   virtual std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) = 0;
   // Returns the facts of the damage, or nullopt if the node has no such file or the file is empty.

@@ -17,7 +17,7 @@ ROWS = [
      Message("answered-txn-ok-before"), Message("reaches-lin-kv-once")),
     ("cpp-disk-kv", "forgets-directory", "-w lin-kv --node-count 1 --time-limit 5 --nemesis kill,power --crash-at call", 7,
      Message("power-failure-lost-renaming"), Message("if-power-failure-takes")),
-    ("cpp-block-ids", "saves-later", "-w unique-ids --node-count 5 --time-limit 10 --nemesis kill,power", 9,
+    ("cpp-block-ids", "saves-later", "-w unique-ids --node-count 5 --time-limit 10 --nemesis kill,power", 3,
      Message("killed-after-answered-generate"), Message("if-kill-comes-later")),
 ]
 

@@ -10,7 +10,7 @@ foreach name : [
   'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_shrinking', 'own_tests', 'own_timeouts', 'own_workloads',
   'judge', 'locks', 'machine', 'phases', 'power', 'probes', 'project', 'races', 'report_runs', 'runner_start', 'several_bugs',
   'starts',
-  'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'server_errors', 'services', 'examples', 'sharing', 'shrink', 'slurm',
+  'plan', 'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'server_errors', 'services', 'examples', 'sharing', 'shrink', 'slurm',
   'snapshots', 'sockets', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes',
   'variants', 'verdicts', 'zoo'
 ]

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Stacks without images: --service, --setup and --supervise, the plan of outages, and clients that live through errors."""
+"""Stacks without images: --service, --setup and --supervise, and clients that live through errors."""
 
 import json
 import os
@@ -114,6 +114,10 @@ class Services(runs.RunsTestCase):
         self.run_stack(fault={"at": "0s", "f": "start-resets", "nodes": ["worker"], "cuts": [1, 3, 5]})
         self.assertEqual(re.findall(r"lost after (\d+)", self.log("worker"))[1:], ["0", "1", "2"])
 
+    def test_later_cuts_last_as_long_as_the_fault(self):
+        self.run_stack(fault={"at": "0s", "f": "start-resets", "nodes": ["worker"], "cuts": [3], "later-cuts": 1})
+        self.assertRegex("".join(re.findall(r"lost after (\d+)", self.log("worker"))[1:]), "^10{12,}$")
+
     def test_a_service_hangs_up_only_if_the_fault_names_it(self):
         for more in {}, {"from": ["worker"]}:
             self.run_stack(fault={"at": "0s", "f": "start-hang-ups", "nodes": ["db"], **more})
@@ -128,17 +132,6 @@ class Services(runs.RunsTestCase):
         self.assertIn("clients were replaced", self.run_stack(fault=KILL).out)
         self.assertIn("did not recover", self.run_stack(fault=KILL, workload="keep", status=1).out)
         self.assertIn("Client c1 did not recover", self.run_stack(fault=KILL, workload="keep one", status=1).out)
-
-    @runs.long
-    def test_any_six_seeds_try_each_outage_of_a_dependency_once(self):
-        options = ["-w", "./ping.py", "--service", "db=./db.py", "--service", "worker=./worker.py", "--nemesis", "standard", "--rate", 10,
-                   "--latency", 1, "--time-limit", 10, "--longest-outage", 40, "--doublecheck-ratio", 0, "--out", "runs.jsonl"]
-        self.assertIn("All 8 planned outages were tried", self.gyre("sweep", *options, "--seeds", "41-46", status=0).out)
-        seeds = [json.loads(line)["coverage"] for line in self.read("runs.jsonl").splitlines()]
-        self.assertEqual(sorted(name for seed in seeds for name, is_tried in seed["outages"].items() if is_tried),
-                         [f"db {kind} {size}" for kind in ("refused", "reset", "silent", "slow") for size in ("long", "short")])
-        self.assertNotIn("child-process", str(seeds))
-        self.assertIn("not tried yet (6 of 8): db refused short,", self.gyre("sweep", *options, "--seeds", "1-1", status=0).out)
 
 
 if __name__ == "__main__":

@@ -66,6 +66,7 @@ const std::map<std::string, std::vector<std::string>> kTyped = {
     {"partition-kinds", {"one", "one,bridge"}},
     {"seed", {"0", "7", "18446744073709551615"}},
     {"sources", {"src/,-gen/"}},
+    {"start-crash", {"none"}},
     {"start-gap", {"0", "0.25", "60s"}},
     {"time-limit", {"0.5", "12.345678901", "60", "700ms"}}};
 

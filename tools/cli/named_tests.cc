@@ -244,7 +244,7 @@ Words WordsOfTest(const Words& words, const std::vector<std::string>& dropped) {
 
 Words WithoutFaultOptions(const Words& words) {
   return WordsOfTest(words, {"faults", "longest-outage", "nemesis", "p-duplicate", "p-loss", "reorder", "repeat-client",
-                             "seeds-per-start", "upgrade-from"});
+                             "seeds-per-start", "start-crash", "upgrade-from"});
 }
 
 std::string DefinitionOf(const std::string& name) {

@@ -92,11 +92,10 @@ uint32_t EntryPortOf(const compose::ComposeFile& file) {
   return 0;
 }
 
-std::string ComposeKeys(const ComposeOutline& project) {
-  return Concat("compose = [", QuotedList(project.files), "]\n",
-                "nemesis = [\"standard\"]\n"
-                "time-limit = 30    # seconds of virtual time for each seed\n"
-                "time-budget = 300  # seconds of real time for all seeds\n");
+constexpr char kFaultsOfTemplate[] = "nemesis = [\"standard\", \"clock\", \"replace\"]  # see `gyre help faults`\n";
+
+std::string ComposeKey(const ComposeOutline& project) {
+  return Concat("compose = [", QuotedList(project.files), "]\n");
 }
 
 }  // namespace
@@ -118,7 +117,9 @@ absl::StatusOr<ComposeOutline> ReadComposeOutline(const std::string& path) {
 }
 
 std::string ComposeTestKeys(const ComposeOutline& project) {
-  return Concat(ComposeKeys(project),
+  return Concat(ComposeKey(project), kFaultsOfTemplate,
+                "time-limit = 30    # seconds of virtual time for each seed\n"
+                "time-budget = 300  # seconds of real time for all seeds\n"
                 "\n# To require that your own test passes before and after the faults:\n"
                 "# client = \"pytest tests\"\n"
                 "# repeat-client = true\n");
@@ -154,14 +155,14 @@ WorkloadSample MakeWorkloadSample(std::string_view language, const std::string& 
   if (project == nullptr) {
     keys +=
         "serve = \"$dir/seatd.py 8000\"\n"
-        "files = [\".\"]           # the server starts in a private copy of this directory\n"
-        "nemesis = [\"standard\"]  # faults that need no operator: `gyre help faults`\n"
-        "time-limit = 10         # seconds of virtual time for each seed\n"
-        "longest-outage = 300    # seconds that a fault may add, to outlast timeouts\n"
-        "time-budget = 60        # seconds of real time for all seeds\n";
+        "files = [\".\"]           # the server starts in a private copy of this directory\n";
   }
-  sample.test_keys = absl::StrReplaceAll(keys, {{"$dir", directory}});
-  if (project != nullptr) sample.test_keys += ComposeKeys(*project);
+  sample.test_keys = Concat(absl::StrReplaceAll(keys, {{"$dir", directory}}),
+                            project == nullptr ? "" : ComposeKey(*project), kFaultsOfTemplate,
+                            "time-limit = 10         # seconds of virtual time for each seed\n"
+                            "longest-outage = 360    # seconds that a fault may add, to outlast timeouts\n"
+                            "time-budget = ",
+                            project == nullptr ? "60 " : "300", "       # seconds of real time for all seeds\n");
   return sample;
 }
 

@@ -324,6 +324,8 @@ class Sweep {
       return status;
     }
     if (IsFailure(outcome)) outcome.command = ShellCommand(config);
+    if (outcome.summary.operations == 0 && config.start_crash != options_.run.config.start_crash)
+      outcome.drawn = Concat("--start-crash ", config.start_crash);
     Report(outcome);
     return absl::OkStatus();
   }

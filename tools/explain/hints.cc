@@ -55,6 +55,7 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
     return std::any_of(simulation.findings.begin(), simulation.findings.end(),
                        [&](const RunFinding& finding) { return finding.node == node.name && finding.kind == kind; });
   };
+  if (was_found("crash")) return "";
   const bool never_up = simulation.reason == EndReason::kSetupFailed;
   // After a fault, a refused connection or a missing file is expected.
   const bool died = config.faults.empty() && (was_found("exit") || was_found("signal"));

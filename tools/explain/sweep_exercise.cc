@@ -9,8 +9,12 @@
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/long_outage.h"
+#include "sim/faults/outage_plan.h"
 #include "tools/base/console.h"
 #include "tools/base/plural.h"
+#include "tools/base/program_name.h"
+#include "tools/run/fault_schedule.h"
+#include "tools/run/standard_faults.h"
 
 namespace gyre {
 namespace {
@@ -44,6 +48,19 @@ std::string Aligned(std::vector<std::vector<std::string>> rows, size_t max_rows)
   return left_out == 0 ? text : Concat(text, "and ", left_out, " more; --exercised FILE has all\n");
 }
 
+// Only the option, unless gyre.toml has all others.
+std::string CommandWithAllFaults(const RunConfig& config) {
+  std::vector<std::string> kinds = FaultsLeftOut(config);
+  kinds.insert(kinds.end(), config.nemesis.faults.begin(), config.nemesis.faults.end());
+  std::erase_if(kinds, [](const std::string& name) { return NemesisOf(name).is_standard; });
+  std::ranges::sort(kinds);
+  kinds.insert(kinds.begin(), kStandardFaults);
+  const FoundBy& by = config.found_by;
+  const bool is_named = !by.test.empty() && by.words.empty();
+  return Concat(is_named ? Concat(ProgramName(), " sweep ", EscapeForTerminal(ShellWord(by.test)), " ") : "",
+                "--nemesis ", absl::StrJoin(kinds, ","));
+}
+
 }  // namespace
 
 std::string RoughTime(Duration time) {
@@ -61,8 +78,7 @@ std::string RoughTime(Duration time) {
 bool IsLongWait(Duration wait) { return wait > kLongWait; }
 
 bool ReplacesClients(const RunConfig& config) {
-  const bool has_servers = HasNode(config, &NodeTraits::listens) || HasContainers(config.nodes);
-  return has_servers && HasNode(config, &NodeTraits::defines_operations) && !config.keeps_clients;
+  return HasRealServers(config) && HasNode(config, &NodeTraits::defines_operations) && !config.keeps_clients;
 }
 
 std::string ReplacedClientsText(uint64_t count) {
@@ -74,18 +90,18 @@ std::string ReplacedClientsText(uint64_t count) {
 
 void SweepExercise::Expect(const RunConfig& config) {
   const std::vector<std::string>& faults = config.nemesis.faults;
-  const auto is_real = [](const NodeConfig& node) { return node.container.has_value() || node.traits.listens; };
+  EpisodeConfig episodes;
+  episodes.time_limit = config.time_limit;
+  episodes.longest_outage = config.longest_outage;
   options_ = {.has_faults = !faults.empty(),
-              .has_real_servers = std::ranges::any_of(config.nodes, is_real),
+              .has_real_servers = HasRealServers(config),
               .has_several_servers = ServerNames(config.nodes).size() > 1,
               .has_interval = config.nemesis.interval.has_value() && config.parity.empty(),
               .allows_long_outages = config.longest_outage > kLongestOrdinaryHold,
               .replaces_clients = ReplacesClients(config),
-              .missing_faults = {}};
-  if (!options_->has_several_servers || !config.parity.empty()) return;
-  for (const char* name : {nemesis_name::kLag, nemesis_name::kPause}) {
-    if (std::ranges::count(faults, name) == 0) options_->missing_faults.emplace_back(name);
-  }
+              .planned_outage = PlannedOutageOf(episodes),
+              .left_out = config.parity.empty() ? FaultsLeftOut(config) : std::vector<std::string>(),
+              .command_with_all = CommandWithAllFaults(config)};
 }
 
 void SweepExercise::Add(uint64_t seed, const Coverage& coverage) {
@@ -140,8 +156,7 @@ std::string SweepExercise::Text() const {
   for (const OutcomesSeen* seen : sorted) {
     operations.push_back({NameCell(seen->name), Concat(seen->ok), Concat(seen->failed), Concat(seen->unknown)});
   }
-  std::string text =
-      Aligned(std::move(services), kMaxServiceRows) + PlanText() + Aligned(std::move(operations), kMaxOperationRows);
+  std::string text = Aligned(std::move(services), kMaxServiceRows) + Aligned(std::move(operations), kMaxOperationRows);
   if (ReplacedClients() > 0) text += Concat(ReplacedClientsText(ReplacedClients()), "\n");
   if (const std::vector<std::string> lines = UnreachedModelLines(); !lines.empty()) {
     text += Concat("\nlines of the model that no seed reached: ",
@@ -164,14 +179,32 @@ std::vector<std::string> SweepExercise::UntriedOutages() const {
   return names;
 }
 
+size_t SweepExercise::TriedPairs() const {
+  const auto is_pair = [](const auto& entry) { return entry.first.find(kPairSeparator) != std::string::npos; };
+  return static_cast<size_t>(std::ranges::count_if(outages_, is_pair));
+}
+
 std::string SweepExercise::PlanText() const {
-  constexpr size_t kMaxNames = 6;
-  std::vector<std::string> names = UntriedOutages();
-  const size_t count = names.size();
-  if (count == 0) return outages_.empty() ? "" : Concat("All ", outages_.size(), " planned outages were tried.\n");
-  names.resize(std::min(count, kMaxNames));
-  return Concat("Planned outages not tried yet (", count, " of ", outages_.size(),
-                "): ", EscapeForTerminal(absl::StrJoin(names, ", ")), count > kMaxNames ? ", ...\n" : "\n");
+  constexpr size_t kMaxNames = 3;
+  std::string text;
+  std::vector<std::string> untried = UntriedOutages();
+  if (const size_t planned = outages_.size() - TriedPairs(); planned > 0) {
+    const bool has_long = std::ranges::any_of(outages_, [](const auto& each) { return each.first.ends_with(" long"); });
+    text = Concat("Tried ", planned - untried.size(), " of ", Counted(planned, "planned fault"),
+                  TriedPairs() == 0 ? "" : Concat(", and ", Counted(TriedPairs(), "pair")), ".",
+                  has_long && options_ ? Concat(" A long one lasts ", RoughTime(options_->planned_outage), ".") : "",
+                  "\n");
+  }
+  if (untried.size() > kMaxNames) {
+    untried.resize(kMaxNames);
+    untried.emplace_back("...");
+  }
+  if (!untried.empty()) text += Concat("Not yet: ", EscapeForTerminal(absl::StrJoin(untried, ", ")), "\n");
+  if (seeds_ > 0 && options_.has_value() && !options_->left_out.empty()) {
+    text += Concat("Faults left out: ", options_->has_faults ? absl::StrJoin(options_->left_out, ", ") : "all",
+                   ". To add them:\n  ", options_->command_with_all, "\n");
+  }
+  return text.empty() ? "" : "\n" + text;
 }
 
 std::vector<std::string> SweepExercise::UnreachedModelLines() const {
@@ -236,10 +269,7 @@ std::string SweepExercise::Warning() const {
     return Concat("In ", Seeds(waiting_seeds_), ", faults stopped for over ", RoughTime(kLongWait),
                   " because the system did not work again. Fix that, or use --nemesis-schedule timetable.");
   }
-  if (std::string warning = WarningOfOutages(); !warning.empty()) return warning;
-  if (options_->missing_faults.empty()) return "";
-  return Concat("Many bugs need a late message or a frozen node. Add ", absl::StrJoin(options_->missing_faults, ","),
-                " to --nemesis.");
+  return WarningOfOutages();
 }
 
 std::vector<std::string> SweepExercise::UntestedOperations() const {
@@ -268,11 +298,15 @@ Json SweepExercise::ToJson() const {
   const std::string warning = Warning();
   const std::vector<std::string> lines = UnreachedModelLines();
   const std::vector<std::string> untried = UntriedOutages();
+  const std::vector<std::string> left_out = options_.has_value() ? options_->left_out : std::vector<std::string>();
   return Json::ObjectOf({{"seeds", seeds_},
                          {"services", std::move(services)},
                          {"operations", std::move(operations)},
                          {"unreached_model_lines", Json::Array(lines.begin(), lines.end())},
                          {"untried_outages", Json::Array(untried.begin(), untried.end())},
+                         {"planned_outages", outages_.size() - TriedPairs()},
+                         {"tried_pairs", TriedPairs()},
+                         {"faults_left_out", Json::Array(left_out.begin(), left_out.end())},
                          {"replaced_clients", ReplacedClients()},
                          {"warning", warning.empty() ? Json() : Json(warning)}});
 }

@@ -29,6 +29,8 @@ class SweepExercise {
 
   // A table of services and a table of operations, each cut to a few rows.
   std::string Text() const;
+  // How much of the plan ran, and the kinds of fault that the sweep lacked.
+  std::string PlanText() const;
   // One sentence on why a pass means little, and one on what to change. Empty if the sweep was strong enough.
   std::string Warning() const;
   // The operations that succeeded in no seed, although faults had excused that in single seeds.
@@ -48,7 +50,9 @@ class SweepExercise {
     bool has_interval = false;
     bool allows_long_outages = false;
     bool replaces_clients = false;
-    std::vector<std::string> missing_faults;
+    Duration planned_outage;
+    std::vector<std::string> left_out;  // kinds of fault
+    std::string command_with_all;
   };
 
   static std::string ReactionText(const Service& service);
@@ -56,7 +60,7 @@ class SweepExercise {
   std::string WarningOfOutages() const;
   std::vector<std::string> UnreachedModelLines() const;
   std::vector<std::string> UntriedOutages() const;
-  std::string PlanText() const;
+  size_t TriedPairs() const;
   uint64_t ReplacedClients() const;
 
   uint64_t seeds_ = 0;

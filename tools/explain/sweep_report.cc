@@ -140,6 +140,7 @@ std::string SweepReport::Summary() const {
     out += Concat("operations that never succeeded: ", useless, "\n");
   }
   out += coverage_.exercise().Text();
+  if (definite_failures() == 0) out += coverage_.exercise().PlanText();
   if (const std::string warning = coverage_.exercise().Warning(); !warning.empty() && definite_failures() == 0) {
     out += Concat("\nWarning: ", warning, "\n");
   }

@@ -34,9 +34,11 @@ bool IsOfFirstRelease(const Json& config) { return config.Find("cpus") == nullpt
 // What a sweep with such a config has where its command line names no option.
 Json DefaultsFor(const Json& config) {
   const absl::StatusOr<RunConfig> run = ConfigFromJson(config);
-  if (run.ok() && !IsOfFirstRelease(config)) return ConfigToJson(DefaultsOf(*run));
-  Json defaults = ConfigToJson(RunConfig());
-  defaults.Set("nemesis-interval", "10");
+  const bool is_first = !run.ok() || IsOfFirstRelease(config);
+  Json defaults = ConfigToJson(is_first ? RunConfig() : DefaultsOf(*run));
+  if (is_first) defaults.Set("nemesis-interval", "10");
+  // The releases without --start-crash had a fixed wait.
+  if (config.Find("start-crash") == nullptr) defaults.Set("converge-within", "10");
   return defaults;
 }
 

@@ -6,6 +6,7 @@
 #include "sim/base/digest.h"
 #include "sim/base/project.h"
 #include "tools/run/fault_schedule.h"
+#include "tools/run/start_crash.h"
 
 namespace gyre {
 namespace {
@@ -85,6 +86,7 @@ RunConfig WithoutNode(RunConfig config, const std::string& node) {
   const NodeConfig* const removed = FindNode(config.nodes, node);
   if (removed != nullptr && (removed->container || (removed->traits.listens && removed->program)))
     config.provenance.left_out.push_back(node);
+  if (StartCrashOf(config).value_or(StartCrash()).node == node) config.start_crash.clear();
   for (NodeList* list : {&config.nodes, &config.old_nodes}) {
     std::erase_if(*list, [&](const NodeConfig& each) { return each.name == node; });
   }

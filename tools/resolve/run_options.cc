@@ -317,7 +317,7 @@ void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& give
   if (!is_given("nemesis-schedule") && NeedsEpisodes(asked)) run->nemesis_schedule = kEpisodes;
   const bool has_time_limit = is_given("time-limit") || asked.time_limit != RunConfig().time_limit;
   const bool may_extend = !has_time_limit && !asked.nemesis.faults.empty() && asked.parity.empty();
-  if (!is_given("longest-outage") && may_extend && PacesAllClients(asked)) run->longest_outage = Seconds(3600);
+  if (!is_given("longest-outage") && may_extend && PacesAllClients(asked)) run->longest_outage = kDefaultLongestOutage;
   // A single server needs several clients too, or no operations would overlap.
   constexpr uint32_t kMinProgramClients = 4;
   if (HasNode(asked, &NodeTraits::defines_operations) && !is_given("concurrency")) {

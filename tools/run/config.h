@@ -396,10 +396,18 @@ struct RunConfig {
               .takes = "SECONDS",
               .help = "Limit for one long outage, which extends the run (default: 3600; none if you set --time-limit)",
               .page = HelpPage::kFaults});
-  Duration converge_within = Option(&converge_within, Seconds(10), {.name = "converge-within",
-                                                                    .takes = "SECONDS",
-                                                                    .help = "Wait before the final reads",
-                                                                    .page = HelpPage::kFaults});
+  std::optional<Duration> converge_within =
+      Option(&converge_within, {},
+             {.name = "converge-within",
+              .takes = "SECONDS",
+              .help = "Wait before final reads (default: 10 to 130)",
+              .page = HelpPage::kFaults});
+  std::string start_crash = Option(&start_crash, "",
+                                   {.name = "start-crash",
+                                    .takes = "KIND:NODE:N",
+                                    .help = "Crash a server before file change N of its first start, or none",
+                                    .page = HelpPage::kSweeps,
+                                    .is_safe = true});
   Duration recover_within = Option(&recover_within, Seconds(300), {.name = "recover-within",
                                                                    .takes = "SECONDS",
                                                                    .help = "Limit for recovery; 0: no check",

@@ -12,6 +12,7 @@
 #include "tools/run/config.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/standard_faults.h"
+#include "tools/run/start_crash.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -160,8 +161,8 @@ absl::Status CheckRun(const RunConfig& run) {
   if (std::ranges::count(run.nemesis.faults, kStandardFaults) + std::ranges::count(run.nemesis.faults, kNoFaults) > 0) {
     return absl::InvalidArgumentError("A stored run must list its kinds of faults, without \"standard\" or \"none\".");
   }
-  for (const auto check :
-       {CheckWorkload, CheckPrograms, CheckWords, CheckNodes, CheckClients, CheckTimes, CheckSchedule}) {
+  for (const auto check : {CheckWorkload, CheckPrograms, CheckWords, CheckNodes, CheckClients, CheckTimes,
+                           CheckSchedule, CheckStartCrash}) {
     if (absl::Status status = check(run); !status.ok()) return status;
   }
   const auto created = std::ranges::count_if(run.nodes, [](const NodeConfig& node) { return node.traits.is_created; });

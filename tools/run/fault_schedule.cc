@@ -9,6 +9,7 @@
 #include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 #include "tools/run/containers.h"
+#include "tools/run/start_crash.h"
 #include "tools/run/upgrade.h"
 
 namespace gyre {
@@ -180,6 +181,8 @@ std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config) {
   for (const NodeConfig& node : config.nodes) {
     if (IsTested(config, node) || (node.traits.defines_operations && config.keeps_clients))
       episodes.dependents.push_back(node.name);
+    if (node.container ? node.container->restart.when != Restart::When::kNever : node.service && node.service->restarts)
+      episodes.supervised.push_back(node.name);
     if (!node.container.has_value()) continue;
     for (const Dependency& dependency : node.container->after) episodes.links.emplace_back(node.name, dependency.node);
   }
@@ -188,7 +191,17 @@ std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config) {
   episodes.longest_outage = config.longest_outage;
   episodes.has_bursts = config.nemesis_schedule == kBursts;
   episodes.expects_operations = config.workload != kCommandsWorkload && config.rate.num > 0;
+  episodes.seeds_per_random_seed = SuitsTimetable(config) ? 2 : 4;
   return episodes;
+}
+
+bool HasRealServers(const RunConfig& config) {
+  return HasNode(config, &NodeTraits::listens) || HasContainers(config.nodes);
+}
+
+bool SuitsTimetable(const RunConfig& config) {
+  constexpr size_t kMaxKinds = 5;
+  return !HasRealServers(config) && config.nemesis.faults.size() <= kMaxKinds;
 }
 
 bool ChangesAddresses(const RunConfig& config) {
@@ -197,6 +210,7 @@ bool ChangesAddresses(const RunConfig& config) {
 
 DiskUse DiskUseOf(const RunConfig& config) {
   DiskUse use = DiskUseOf(config.faults);
+  use.changes = use.changes || StartCrashOf(config).has_value();
   // The seeds of a shared start have different timetables, and need the same seccomp filter.
   const bool draws_faults = UsesEpisodes(config) || HasNode(config, &NodeTraits::creates_containers);
   if (!draws_faults && config.seeds_per_start == 1) return use;

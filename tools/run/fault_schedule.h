@@ -28,6 +28,10 @@ bool PacesAllClients(const RunConfig& config);
 // Whether both nodes are replicas of one service.
 bool AreReplicas(const RunConfig& config, const NodeConfig& a, const NodeConfig& b);
 bool HasSeveralServices(const RunConfig& config);
+// Whether any server is an ordinary program or a container, and not a JSON-lines node.
+bool HasRealServers(const RunConfig& config);
+// A timetable does not wait. Real servers need seconds to recover, and many kinds of fault leave no time to work.
+bool SuitsTimetable(const RunConfig& config);
 
 // The faults that the schedule can inject, as Coverage names them.
 std::vector<std::string> ScheduledFaultNames(const RunConfig& config);

@@ -3,6 +3,7 @@ run_lib = static_library('run',
   'containers.cc', 'cores.cc', 'crash.cc', 'date.cc', 'delay_tape.cc', 'docker_run.cc', 'expectation.cc', 'failed_tests.cc', 'fault_file.cc', 'fault_request.cc', 'fault_schedule.cc',
   'failure.cc', 'first_problem.cc',
   'node_config.cc', 'node_json.cc', 'pack_root.cc', 'run.cc', 'run_coverage.cc', 'run_files.cc', 'run_host.cc', 'run_script.cc', 'script_json.cc', 'secrets.cc', 'seed_range.cc', 'serve.cc', 'service_setup.cc',
+  'start_crash.cc',
   'start_log.cc', 'standard_faults.cc', 'summary.cc', 'thread_schedule.cc', 'upgrade.cc', 'worker_pool.cc', 'workload_program.cc',
   kwargs: tool_code, dependencies: [tools_base, sim, host, services, compose, images, engine, trace])
 run = declare_dependency(link_with: run_lib, dependencies: [tools_base, sim, host, services, compose, images, engine, trace])

@@ -29,6 +29,7 @@
 #include "tools/run/run_script.h"
 #include "tools/run/serve.h"
 #include "tools/run/service_setup.h"
+#include "tools/run/start_crash.h"
 #include "tools/run/thread_schedule.h"
 #include "tools/run/upgrade.h"
 #include "tools/run/workload_program.h"
@@ -151,7 +152,8 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   simulation.pace_changes = PaceChangesOf(config);
   simulation.may_slow_down = LongestExtensionOf(config) > Duration();
   simulation.fails_fast = config.fails_fast;
-  simulation.recovery = config.converge_within;
+  simulation.recovery = config.converge_within.value_or(simulation.recovery);
+  simulation.awaits_backoff = !config.converge_within.has_value() && config.parity.empty();
   simulation.recover_within = config.recover_within;
   for (const NodeConfig& node : config.nodes) {
     const bool has_health_check = node.container.has_value() && !node.container->health.command.empty();
@@ -164,7 +166,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
     simulation.others.push_back({.name = service.name, .role = NodeRole::kService});
   }
   simulation.client_timeout = std::max(simulation.client_timeout, config.rpc_timeout);
-  simulation.init_timeout = config.init_timeout;
+  simulation.init_timeout = config.init_timeout * (StartCrashOf(config).has_value() ? 2 : 1);
   simulation.start_gap = config.start_gap;
   simulation.setup_report = config.setup_timeout.value_or(Duration());
   simulation.max_messages = config.max_messages;
@@ -289,7 +291,10 @@ void AdaptNodes(const RunConfig& config, const std::vector<NodeSpec>& specs, Tes
     std::unique_ptr<Node>& node = (*nodes)[i];
     const bool is_command = specs[i].role == NodeRole::kServer && specs[i].command.has_value();
     if (is_command) node = MakeCommandNode(std::move(node), specs[i].command->directory, tests);
-    if (config.nodes[i].traits.listens) node = MakeServerNode(std::move(node), config.nodes[i].service.has_value());
+    if (!config.nodes[i].traits.listens) continue;
+    const std::optional<StartCrash> start = StartCrashOf(config);
+    const Crash crash = start.has_value() && start->node == specs[i].name ? start->crash : Crash();
+    node = MakeServerNode(std::move(node), config.nodes[i].service.has_value(), crash);
   }
 }
 

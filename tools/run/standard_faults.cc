@@ -20,9 +20,7 @@ std::vector<std::string> WithStandardFaults(std::vector<std::string> faults) {
   return faults;
 }
 
-bool HasTcpClients(const RunConfig& run) {
-  return HasNode(run, &NodeTraits::is_client) && (HasNode(run, &NodeTraits::listens) || HasContainers(run.nodes));
-}
+bool HasTcpClients(const RunConfig& run) { return HasNode(run, &NodeTraits::is_client) && HasRealServers(run); }
 
 bool CanHangUp(const RunConfig& run) {
   const bool has_test = HasNode(run, &NodeTraits::runs_test) && !HasNode(run, &NodeTraits::is_standalone);
@@ -35,6 +33,21 @@ void RemoveIdleStandardFaults(const std::vector<std::string>& named, RunConfig* 
     if (name == nemesis_name::kPartition) return StruckBy(name, *run).size() < 2;
     return name == nemesis_name::kHangUp && !CanHangUp(*run);
   });
+}
+
+std::vector<std::string> FaultsLeftOut(const RunConfig& run) {
+  RunConfig all = run;
+  all.nemesis.faults = WithStandardFaults(
+      {kStandardFaults, nemesis_name::kClock, nemesis_name::kDisk, nemesis_name::kPower, nemesis_name::kReplace});
+  RemoveIdleStandardFaults({}, &all);
+  std::erase_if(all.nemesis.faults, [&](const std::string& name) {
+    const bool needs_servers =
+        name == nemesis_name::kChildProcess || name == nemesis_name::kReset || NemesisOf(name).changes_address;
+    const size_t targets = StruckBy(name, run).size();
+    return std::ranges::count(run.nemesis.faults, name) > 0 || (needs_servers && !HasRealServers(run)) ||
+           targets == 0 || NemesisOf(name).coverage(run.nemesis, targets).empty();
+  });
+  return all.nemesis.faults;
 }
 
 }  // namespace gyre

@@ -22,4 +22,7 @@ bool CanHangUp(const RunConfig& run);
 // Removes the faults that cannot affect this run, except those that the user has `named`.
 void RemoveIdleStandardFaults(const std::vector<std::string>& named, RunConfig* run);
 
+// The kinds that the run lacks, that could affect it, and that need no support from the program.
+std::vector<std::string> FaultsLeftOut(const RunConfig& run);
+
 }  // namespace gyre

@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/faults/crash_point.h"
+#include "tools/run/start_crash.h"
 #include "tools/search/passes.h"
 
 namespace gyre {
@@ -59,12 +61,28 @@ void SimplifyFaults(Shrinker& shrinker) {
       for (size_t act = 0; act < beginnings; ++act) {
         Steps steps = all;
         const auto is_optional = [](const Json::Member& field) {
-          return field.first == "every" || field.first == "changes" || field.first == "cuts";
+          return field.first == "every" || field.first == "changes" || field.first == "site" ||
+                 field.first.ends_with("cuts");
         };
         Fault& fault = steps[i].acts[act];
         if (std::erase_if(fault.details.AsObject(), is_optional) > 0 &&
             NemesisOf(fault).begin.problem(fault, NodeNames(shrinker.best().nodes)).empty()) {
           candidates.push_back(WithSteps(shrinker.best(), shrinker.trial(), steps));
+        }
+        // The last operation before the restart has probably led the node to its crash point.
+        const auto is_inside = [&](const RunStep& step) {
+          return step.is_main_operation() && step.from > fault.at && step.from < all[i].to;
+        };
+        if (const Steps inside = Select(all, is_inside); CrashPointOf(all[i].acts[act]) > 0 && !inside.empty()) {
+          Steps moved = steps;
+          moved[i].acts[act].at = inside.back().from;
+          candidates.push_back(WithSteps(shrinker.best(), shrinker.trial(), moved));
+        }
+        if (const Json* later = all[i].acts[act].details.Find("later-cuts")) {
+          Steps with_later = steps;
+          with_later[i].acts[act].details.Set("later-cuts", *later);
+          if (with_later[i].acts[act].details.AsObject().size() < all[i].acts[act].details.AsObject().size())
+            candidates.push_back(WithSteps(shrinker.best(), shrinker.trial(), with_later));
         }
         const Json* cuts = all[i].acts[act].details.Find("cuts");
         for (size_t cut = 0; cuts != nullptr && cuts->AsArray().size() > 1 && cut < cuts->AsArray().size(); ++cut) {
@@ -87,6 +105,13 @@ void FindThresholds(Shrinker& shrinker) {
     const std::vector<FaultSize> sizes = LargeSizesOf(shrinker.best());
     if (i < sizes.size()) ShortenFault(shrinker, sizes[i]);
   }
+}
+
+void DropStartCrash(Shrinker& shrinker) {
+  if (!StartCrashOf(shrinker.best()).has_value()) return;
+  RunConfig config = shrinker.best();
+  config.start_crash.clear();
+  shrinker.Try(config);
 }
 
 }  // namespace gyre

@@ -84,4 +84,6 @@ void ResetMachine(Shrinker& shrinker);
 // A run with more pauses than this keeps their lengths.
 inline constexpr size_t kMaxShortenedPauses = 12;
 
+void DropStartCrash(Shrinker& shrinker);
+
 }  // namespace gyre

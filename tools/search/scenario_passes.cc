@@ -231,7 +231,7 @@ void MoveWindows(Shrinker& shrinker) {
       Duration end;
       Steps steps = DrawWindow(shrinker, draw, &end);
       if (steps.size() >= shrinker.steps().size() || TimesOf(steps).empty()) continue;
-      if (shrinker.size().faults > 0 && std::ranges::none_of(steps, &RunStep::is_fault)) continue;
+      if (shrinker.size().fault_acts > 0 && std::ranges::none_of(steps, &RunStep::is_fault)) continue;
       candidates.push_back(MovedWindowOf(shrinker, std::move(steps), end, draw));
     }
     if (shrinker.TryAll(candidates).has_value()) return;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/net/hang_ups.h"
+#include "tools/run/start_crash.h"
 #include "tools/run/thread_schedule.h"
 #include "tools/search/changes.h"
 #include "tools/search/passes.h"
@@ -37,7 +38,8 @@ auto RankOf(const RunConfig& config, const RunSize& size) {
 RunSize SizeOf(const RunConfig& config, const Trial& trial) {
   const auto count = [&](std::string_view kind) { return ItemsOf(config, trial, kind).size(); };
   return {.operations = trial.summary.operations,
-          .faults = static_cast<size_t>(std::ranges::count_if(config.faults, IsBeginning)),
+          .faults = static_cast<size_t>(std::ranges::count_if(config.faults, IsBeginning)) +
+                    (StartCrashOf(config).has_value() ? 1 : 0),
           .fault_acts = config.faults.size(),
           .nodes = ServerNames(config.nodes).size(),
           .clients = config.concurrency,
@@ -130,9 +132,13 @@ void Shrinker::Shrink() {
   const Pass steps = {"steps", RemoveSteps};
   const Pass calm = {"calm network", CalmNetwork};
   const Pass no_pauses = {"no pauses", DropPauseSchedule};
+  const Pass start_crash = {"start crash", DropStartCrash};
   const bool has_steps = !HasNode(best_, &NodeTraits::is_standalone);
   if (has_steps) {
-    once({no_pauses,
+    // A long outage after the failure would make each candidate expensive.
+    if (shows_in_main_phase() && best_.time_limit > shown() + Seconds(30)) RunPass({"time", ShortenTime});
+    once({start_crash,
+          no_pauses,
           {"pinned pauses", PinBriefPauses},
           {"aimed hang-up", AimHangUp},
           {"witness", TryWitness},
@@ -146,7 +152,8 @@ void Shrinker::Shrink() {
             calm,
             steps});
     const auto before = RankOf(best_, size_);
-    once({no_pauses,
+    once({start_crash,
+          no_pauses,
           {"brief pauses", RemoveBriefPauses},
           {"merged faults", MergeFaults},
           {"nodes", RemoveNodes},
@@ -271,7 +278,8 @@ std::optional<size_t> Shrinker::Try(size_t count, Trials::Make make, const MissL
     if (on_miss) on_miss(number, trial);
   }
   if (!found.has_value()) return std::nullopt;
-  const bool starts_differently = trial_.is_restored && !results[*found].is_restored;
+  const bool starts_differently =
+      (trial_.is_restored && !results[*found].is_restored) || best_.start_crash != make(*found).start_crash;
   Accept(Bounded(make(*found)), std::move(results[*found]));
   if (starts_differently) trial_.is_restored = Observe(tried_).is_restored;
   return found;

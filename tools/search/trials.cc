@@ -10,6 +10,7 @@
 #include "tools/run/cores.h"
 #include "tools/run/saved_start.h"
 #include "tools/run/service_setup.h"
+#include "tools/run/start_crash.h"
 #include "tools/run/workload_program.h"
 
 namespace gyre {
@@ -234,7 +235,8 @@ absl::StatusOr<Trial> Trials::RunOne(const RunConfig& config, TrialRequest reque
   request.describe = describe;
   RunSurroundings restoring;
   restoring.saved_start = start_.get();
-  if (saves_starts_ && !stopped() && !FitsSavedStart(config, restoring)) {
+  // A start with a crash cannot be saved, but a later run may not need that crash.
+  if (saves_starts_ && !stopped() && !StartCrashOf(config).has_value() && !FitsSavedStart(config, restoring)) {
     saves_starts_ = SaveStart(config, request);
     if (saves_starts_) CheckStart(config, request);
   }

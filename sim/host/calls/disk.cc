@@ -68,9 +68,16 @@ void Report(Call& call, const char* error, int file) {
                  {{"error", error}, {"call", FindCall(call.nr)->name}, {"file", path.substr(path.rfind('/') + 1)}});
 }
 
-// The node ends here, if this is the point at which a fault strikes it.
-std::optional<Outcome> Crashes(Call& call) {
-  if (!call.node.disk->ReachesCrash()) return std::nullopt;
+// " .log", or empty. The rest of a file's name often has a number or random letters, and so may the extension.
+std::string ExtensionForSite(int file) {
+  const std::string path = file < 0 ? "" : PathOfDescriptor(file);
+  const size_t dot = path.find_last_not_of("abcdefghijklmnopqrstuvwxyz-");
+  return dot != std::string::npos && path[dot] == '.' ? " " + path.substr(dot) : "";
+}
+
+// The node ends here, if this is the point at which a fault strikes it. `file` is a regular file, or -1.
+std::optional<Outcome> Crashes(Call& call, int file = -1) {
+  if (!call.node.disk->ReachesCrash(FindCall(call.nr)->name + ExtensionForSite(file))) return std::nullopt;
   call.node.Find("crash", "crash", {{"call", FindCall(call.nr)->name}, {"now_ns", call.node.now()}});
   call.node.death = NodeDeath{.by_signal = true, .code = SIGKILL, .by_request = true, .by_fault = true};
   return Hold(call, std::make_unique<Wait>(Wait::OnSignal::kNever));
@@ -80,7 +87,7 @@ std::optional<Outcome> BeforeResize(Call& call, int file, uint64_t size) {
   struct stat status;
   if (fstat(file, &status) != 0 || !S_ISREG(status.st_mode) || !IsOnDisk(call, file, status)) return std::nullopt;
   if (size != static_cast<uint64_t>(status.st_size)) {
-    if (auto crash = Crashes(call)) return crash;
+    if (auto crash = Crashes(call, file)) return crash;
   }
   LogOf(call).Resize(file, size, call.node.now());
   return std::nullopt;
@@ -215,7 +222,7 @@ Outcome OnSync(Call& call) {
   if (SyncsFile(call)) {
     const ScopedFd file = SeeDescriptor(*call.thread.process, static_cast<int>(call.args[0]));
     if (fstat(file.get(), &status) != 0 || !IsOnDisk(call, file.get(), status)) return Pass();
-    if (auto crash = Crashes(call)) return *crash;
+    if (auto crash = Crashes(call, S_ISREG(status.st_mode) ? file.get() : -1)) return *crash;
     if (S_ISREG(status.st_mode) && disk.Strikes(DiskFault::kFsyncError)) {
       return FailSync(call, file, status, static_cast<int>(call.args[0]));
     }
@@ -420,7 +427,7 @@ std::optional<Outcome> BeforeWrite(Call& call, int fd, int64_t offset, uint64_t 
   const bool writes = flags >= 0 && (flags & O_ACCMODE) != O_RDONLY && fstat(file.get(), &status) == 0 &&
                       S_ISREG(status.st_mode) && IsOnDisk(call, file.get(), status);
   if (!writes) return std::nullopt;
-  if (auto crash = Crashes(call)) return crash;
+  if (auto crash = Crashes(call, file.get())) return crash;
   const auto old_size = static_cast<uint64_t>(status.st_size);
   uint64_t at = static_cast<uint64_t>(offset);
   if ((flags & O_APPEND) != 0) {

@@ -11,6 +11,14 @@
 
 namespace gyre {
 
+bool Disk::ReachesCrash(std::string change) {
+  constexpr size_t kMaxCrashSites = 512;
+  const std::string site = last_change_.empty() ? change : change + " after " + last_change_;
+  last_change_ = std::move(change);
+  if (crash_sites_.size() < kMaxCrashSites || crash_sites_.contains(site)) ++crash_sites_[site];
+  return crash_.changes > 0 && (crash_.site.empty() || crash_.site == site) && --crash_.changes == 0;
+}
+
 bool Disk::Strikes(DiskFault fault) {
   if (fault_ != fault) return false;
   fault_ = DiskFault::kNone;

@@ -45,7 +45,8 @@ class Disk {
   void CrashAt(const Crash& crash) { crash_ = crash; }
   bool loses_power() const { return crash_.loses_power; }
   // Counts a change or sync that is about to be made. True: the node ends before it.
-  bool ReachesCrash() { return crash_.changes > 0 && --crash_.changes == 0; }
+  bool ReachesCrash(std::string change);
+  const CrashSites& crash_sites() const { return crash_sites_; }
 
   void SetFault(DiskFault fault) { fault_ = fault; }
   DiskFault fault() const { return fault_; }
@@ -78,6 +79,8 @@ class Disk {
   const uint32_t index_;
   ChangeLog log_;
   Crash crash_;
+  CrashSites crash_sites_;
+  std::string last_change_;
   DiskFault fault_ = DiskFault::kNone;
   bool has_failed_ = false;
   bool is_damaged_ = false;

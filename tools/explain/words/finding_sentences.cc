@@ -211,6 +211,7 @@ constexpr Sentence kSentences[] = {
      "counts iterations while it spins on memory that another thread changes, so real time decided when the other "
      "thread ran"},
     {"crash", Lead::kNode, "was crashed by gyre just before calling {call} at {now_ns}"},
+    {"start-crash", Lead::kName, "{fault} before file change {change} of its first start, and started again"},
     {"disk-error", Lead::kNode, "got {error} from {call} of {file} (an injected disk fault)"},
     {"foreign-address", Lead::kNode,
      "tried to bind to {address} and got EADDRNOTAVAIL: the address does not belong to this node"},

@@ -14,6 +14,7 @@
 #include "tools/base/decimal.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/standard_faults.h"
+#include "tools/run/start_crash.h"
 
 namespace gyre {
 namespace {
@@ -33,7 +34,7 @@ struct UsualChoice {
 };
 constexpr UsualChoice kUsual[] = {
     {"concurrency", "1n 2n 4n", ""},
-    {"crash-at", "- - call", nemesis_name::kKill},
+    {"crash-at", "call", nemesis_name::kKill},
     {"kv-load", "- unique unique", "any"},
     {"latency", "1 5 10 20 50", ""},
     {"latency-dist", "exponential", ""},
@@ -44,7 +45,6 @@ constexpr UsualChoice kUsual[] = {
     {"thread-schedule", "- brief -", ""},
 };
 
-constexpr char kSchedulesOfServers[] = "episodes episodes episodes episodes episodes bursts";
 
 // With a workload program, each hundred seeds begin small and grow, as in QuickCheck. Most bugs of an application need
 // few operations, and a small failing run is also cheap to shrink. A burst restarts a server dozens of times.
@@ -76,7 +76,7 @@ bool MayVary(std::string_view name, const RunConfig& config, const std::vector<s
                         HasServices(config.nodes) ||
                         (HasSeveralServices(config) && config.nemesis_schedule == kEpisodes) ||
                         std::count(targets.begin(), targets.end(), kMinority) > 0 || !config.old_nodes.empty();
-  if (name == "crash-at") return HasTcpClients(config);  // real servers, which keep files
+  if (name == "crash-at") return HasRealServers(config);  // these keep files
   if (name == "kv-load") return config.workload == "lin-kv";
   if (name == "nemesis-interval") return !is_fixed || config.nemesis_schedule == kTimetable;
   const auto is_interval = [](const OptionRange& range) { return range.name == "nemesis-interval"; };
@@ -84,13 +84,32 @@ bool MayVary(std::string_view name, const RunConfig& config, const std::vector<s
          (!is_fixed && !config.nemesis.interval.has_value() && std::none_of(ranges.begin(), ranges.end(), is_interval));
 }
 
+const char* ValuesOf(const UsualChoice& usual, const RunConfig& config) {
+  const std::string_view name = usual.name;
+  if (name == "concurrency" && AskedNodes(config).size() == 1) return "4n 2n 4n";
+  // A request makes many round trips inside a stack, so slow links only time it out.
+  if (name == "latency" && HasSeveralServices(config)) return "1 1 2 5 20";
+  if (name != "nemesis-schedule" || SuitsTimetable(config)) return usual.values;
+  return HasRealServers(config) ? "episodes episodes episodes episodes episodes episodes episodes bursts"
+                                : "episodes episodes episodes bursts";
+}
+
+// Every second seed has a crash, so a bug of the first start does not hide all others.
+OptionChoice ChoiceOfStartCrashes(const RunConfig& config) {
+  OptionChoice choice = {"start-crash", {}};
+  for (const std::string& value : StartCrashesOf(config)) choice.values.insert(choice.values.end(), {"-", value});
+  return choice;
+}
+
 size_t IndexOfChoice(const OptionChoice& choice, DrawSeeds seeds) {
   const size_t count = choice.values.size();
   // Schedules rotate, so that even a short sweep pauses threads.
   if (choice.name == "thread-schedule") return (seeds.start - 1) / seeds.seeds_per_start % count;
+  if (choice.name == "start-crash") return (seeds.own - 1) % count;
   Draw draw(seeds.For(choice.name), "vary", Key(choice.name).hash());
   if (choice.name != "nemesis-schedule") return draw.Below(count);
-  // The plan of outages counts on episodes in each odd seed (sim/faults/outage_plan.h).
+  // The seeds that follow the plan need episodes (EpisodeConfig::seeds_per_random_seed).
+  if (choice.values.back() != kTimetable) return (seeds.own - 1) % count;
   return seeds.own % 2 == 1 ? 0 : count / 2 + draw.Below(count / 2);
 }
 
@@ -154,11 +173,15 @@ std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vecto
                                     [&](const OptionRange& range) { return range.name == usual.name; });
     if (!matters || ranged || std::count(given.begin(), given.end(), usual.name) > 0) continue;
     if (!fault.empty() && !MayVary(usual.name, config, given, ranges)) continue;
-    // A timetable does not wait, and real servers need seconds to recover.
-    const bool must_wait = usual.name == std::string_view("nemesis-schedule") && HasTcpClients(config);
-    choices.push_back({usual.name, absl::StrSplit(must_wait ? kSchedulesOfServers : usual.values, ' '),
-                       HasNode(config, &NodeTraits::defines_operations)});
+    choices.push_back(
+        {usual.name, absl::StrSplit(ValuesOf(usual, config), ' '), HasNode(config, &NodeTraits::defines_operations)});
   }
+  // A snapshot cannot hold such a start.
+  const bool may_crash = config.seeds_per_start == 1 && std::ranges::count(given, "start-crash") == 0 &&
+                         (config.nemesis.crash_at == "call" || std::ranges::count(given, "crash-at") == 0) &&
+                         std::ranges::count(ranges, "node-count", &OptionRange::name) == 0;
+  if (OptionChoice crashes = ChoiceOfStartCrashes(config); may_crash && !crashes.values.empty())
+    choices.push_back(std::move(crashes));
   return choices;
 }
 
@@ -194,6 +217,7 @@ void TurnOffSome(DrawSeeds seeds, RunConfig* config) {
   if (off("p-duplicate")) config->network.duplicate = Ratio();
   if (off("p-loss")) config->network.loss = Ratio();
   if (off("reorder")) config->network.reorder = Ratio();
+  if (off("start-crash")) config->start_crash.clear();
   if (off("thread-schedule")) config->thread_schedule = "fifo";
   std::erase_if(config->nemesis.faults, [&](const std::string& fault) { return off(Concat("nemesis ", fault)); });
 }

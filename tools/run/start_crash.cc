@@ -1,0 +1,48 @@
+#include "tools/run/start_crash.h"
+
+#include <cstdint>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+#include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
+#include "tools/run/fault_schedule.h"
+#include "tools/run/standard_faults.h"
+
+namespace gyre {
+
+std::optional<StartCrash> StartCrashOf(const RunConfig& config) {
+  const std::vector<std::string> parts = absl::StrSplit(config.start_crash, ':');
+  Crash crash = {.loses_power = parts[0] == nemesis_name::kPower};
+  if (parts.size() != 3 || !absl::SimpleAtoi(parts[2], &crash.changes) || crash.changes == 0) return std::nullopt;
+  if (!crash.loses_power && parts[0] != nemesis_name::kKill) return std::nullopt;
+  return StartCrash{parts[1], crash};
+}
+
+absl::Status CheckStartCrash(const RunConfig& config) {
+  if (config.start_crash.empty() || config.start_crash == kNoFaults) return absl::OkStatus();
+  const std::optional<StartCrash> start = StartCrashOf(config);
+  const NodeConfig* node = start.has_value() ? FindNode(config.nodes, start->node) : nullptr;
+  if (node != nullptr && node->traits.listens) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      "--start-crash needs kill or power, a node of --serve or --service, and a number, such as kill:db:16.");
+}
+
+std::vector<std::string> StartCrashesOf(const RunConfig& config) {
+  // The number of changes is unknown, so each round halves the gaps on a logarithmic scale.
+  constexpr int kChanges[] = {16, 4,  2, 64, 8,  32, 3,  128, 6,  23, 11, 45,  256, 5,    90, 7,
+                              13, 19, 9, 27, 38, 10, 54, 512, 12, 76, 14, 181, 15,  1024, 17, 21};
+  std::vector<std::string> targets;
+  for (const char* kind : {nemesis_name::kKill, nemesis_name::kPower}) {
+    for (const std::string& node : TargetsOfFault(config, kind)) {
+      if (FindNode(config.nodes, node)->traits.listens) targets.push_back(Concat(kind, ":", node, ":"));
+    }
+  }
+  std::vector<std::string> values;
+  for (const int change : kChanges) {
+    for (const std::string& target : targets) values.push_back(Concat(target, change));
+  }
+  return values;
+}
+
+}  // namespace gyre

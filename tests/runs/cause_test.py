@@ -17,7 +17,7 @@ ROWS = [
      Message("answered-txn-ok-before"), Message("reaches-lin-kv-once")),
     ("cpp-disk-kv", "forgets-directory", "-w lin-kv --node-count 1 --time-limit 5 --nemesis kill,power --crash-at call", 7,
      Message("power-failure-lost-renaming"), Message("if-power-failure-takes")),
-    ("cpp-block-ids", "saves-later", "-w unique-ids --node-count 5 --time-limit 10 --nemesis kill,power", 3,
+    ("cpp-block-ids", "saves-later", "-w unique-ids --node-count 5 --time-limit 3 --rate 30 --fixed --faults kill.jsonl --rpc-timeout 0.1", 1,
      Message("killed-after-answered-generate"), Message("if-kill-comes-later")),
 ]
 
@@ -40,6 +40,7 @@ class Cause(runs.RunsTestCase):
 
     @runs.long
     def test_it_is_named_and_the_run_passes_without_it(self) -> None:
+        self.write("kill.jsonl", '{"at": "90ms", "f": "kill", "nodes": ["n3"], "for": "1s"}')
         for program, bug, options, seed, sentence, experiment in ROWS:
             with self.subTest(bug):
                 self.fail_once(program, bug, options, seed)

@@ -16,7 +16,6 @@ import re
 import shlex
 import subprocess
 import tempfile
-import tomllib
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -33,8 +32,8 @@ def template_options(gyre: str, bug: Bug) -> list[str]:
             Path(directory, "compose.yaml").write_text("services: {app: {image: app}}")
         words = [] if "--client" in bug.options else ["python", "workload", *(["--compose", "compose.yaml"] if bug.cluster else [])]
         subprocess.run([gyre, "new", *words], cwd=directory, check=True, capture_output=True)
-        test = tomllib.loads(Path(directory, "gyre.toml").read_text())["default"]
-    return ["--nemesis", ",".join(test["nemesis"]), *(f"--{key}={test[key]}" for key in ("time-limit", "longest-outage") if key in test)]
+        keys = re.findall(r"(?m)^(nemesis|time-limit|longest-outage) = ([^#\n]*)", Path(directory, "gyre.toml").read_text())
+    return [f"--{key}=" + ",".join(re.findall(r"[\w-]+", value)) for key, value in keys]
 
 
 def outcome_of(bug: Bug, runs: list[dict[str, Any]]) -> tuple[str, str]:
@@ -63,7 +62,7 @@ def run_trial(command: list[str], bug: Bug, project: Path, first: int) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("gyre", type=os.path.abspath)
+    parser.add_argument("gyre", type=lambda path: os.path.abspath(str(path)))
     parser.add_argument("names", nargs="*", help="rows, or the groups real, planted, example, fixed and rare (default: all but rare)")
     parser.add_argument("--budget", default="60", metavar="SECONDS", help="for each trial, on one CPU (default: 60)")
     parser.add_argument("--first-seeds", default="1,1001,2001", help="one for each trial (default: 1,1001,2001)")

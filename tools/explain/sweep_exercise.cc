@@ -201,9 +201,9 @@ std::string SweepExercise::PlanText() const {
   }
   if (!untried.empty()) text += Concat("Not yet: ", EscapeForTerminal(absl::StrJoin(untried, ", ")), "\n");
   if (seeds_ > 0 && options_.has_value() && !options_->left_out.empty()) {
-    text += Concat("Faults left out: ",
-                   options_->has_faults ? absl::StrJoin(options_->left_out, ", ") : "all random ones",
-                   ". To add them:\n  ", options_->command_with_all, "\n");
+    text +=
+        Concat("Faults left out: ", options_->has_faults ? absl::StrJoin(options_->left_out, ", ") : "all random ones",
+               ". To add them:\n  ", options_->command_with_all, "\n");
   }
   return text.empty() ? "" : "\n" + text;
 }

@@ -88,7 +88,7 @@ class Machine {
   virtual void CutPower() = 0;
   // The node ends in a later step, if it gets that far. A crash without `changes` cancels that. REQUIRES: started.
   virtual void CrashAt(const Crash& crash) = 0;
-  // Of all incarnations. nullptr if the run does not track file changes.
+  // The counts cover all incarnations. Returns nullptr if the run does not track file changes.
   virtual const CrashSites* crash_sites() const = 0;
   // Depending on its kind, the fault holds until the next one, or occurs once. `chance` chooses the damaged place.
   virtual std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) = 0;

@@ -35,7 +35,10 @@ std::vector<std::string> StartCrashesOf(const RunConfig& config) {
   std::vector<std::string> targets;
   for (const char* kind : {nemesis_name::kKill, nemesis_name::kPower}) {
     for (const std::string& node : TargetsOfFault(config, kind)) {
-      if (FindNode(config.nodes, node)->traits.listens) targets.push_back(Concat(kind, ":", node, ":"));
+      // A setup command has already created the files. PostgreSQL needs an operator if it dies over its new lock file.
+      const NodeConfig& server = *FindNode(config.nodes, node);
+      if (server.traits.listens && !(server.service && server.service->setup))
+        targets.push_back(Concat(kind, ":", node, ":"));
     }
   }
   std::vector<std::string> values;

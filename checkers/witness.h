@@ -29,7 +29,8 @@ Json Positions(const History& history, uint32_t i);
 // of both halves, or a list of such. Members by other names are values, or name one of these again.
 inline constexpr std::string_view kOperationMembers[] = {"op",        "add",      "known",  "last-present",
                                                          "last-look", "missed-by", "read",   "writer",
-                                                         "ops",       "operations", "cycle", "premises"};
+                                                         "ops",       "operations", "cycle", "premises",
+                                                         "observed"};
 
 struct NamedOperation {
   std::string_view member;  // of kOperationMembers

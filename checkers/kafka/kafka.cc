@@ -61,7 +61,7 @@ constexpr KafkaErrorKind kTold[] = {KafkaErrorKind::kNeverSent,
                                     KafkaErrorKind::kPollSkip};
 static_assert(std::size(kTold) == kKafkaErrorKinds - 1);  // all but kUnseen
 
-Json Seconds(int64_t ns) { return Json(static_cast<double>(ns) / 1e9); }
+Json SecondsAsJson(int64_t ns) { return Json(static_cast<double>(ns) / 1e9); }
 
 // The judge of one history; its parts become the result and the anomalies.
 class Judgement {
@@ -229,11 +229,11 @@ class Judgement {
 
   Json Lag() const {
     const KafkaLag lag = WorstRealtimeLag(history_, kafka_);
-    if (!lag.found) return Json::ObjectOf({{"time", Seconds(0)}, {"lag", Seconds(0)}});
-    return Json::ObjectOf({{"time", Seconds(lag.time.ns())},
+    if (!lag.found) return Json::ObjectOf({{"time", SecondsAsJson(0)}, {"lag", SecondsAsJson(0)}});
+    return Json::ObjectOf({{"time", SecondsAsJson(lag.time.ns())},
                            {"process", int64_t{lag.process.value()}},
                            {"key", kafka_.keys[lag.key]},
-                           {"lag", Seconds(lag.lag.ns())}});
+                           {"lag", SecondsAsJson(lag.lag.ns())}});
   }
 
   // The distinct errors with which nobody knows what came of an operation.

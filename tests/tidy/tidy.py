@@ -24,7 +24,7 @@ LAYERS = [f"sim/{name}" for name in ("base", "history", "events", "net", "test_o
 HOST_VALUES = ["sim/host/source/line_report.h"] + [f"sim/host/tracee/{name}.h" for name in (
     "brief_pauses", "code_event", "logged_call", "machine_properties", "pause_points", "relocation", "thread_event")]
 SIM = LAYERS + ["sim", "sim/host", "sim/host/debug", "sim/services"] + HOST_VALUES
-CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/transactions"]
+CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/serial", "checkers/transactions"]
 NODE = ["sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/nodes", "sim/voidstar",
         "sim/test_output/report_options.h"]
 # The rooms of the host, each of which may include those before it.
@@ -38,6 +38,7 @@ MAY_INCLUDE = {
     "checkers": ["sim/base", "sim/history"],
     "checkers/kafka": ["sim/base", "sim/history", "checkers", "checkers/transactions"],
     "checkers/linearizable": ["sim/base", "sim/history", "checkers"],
+    "checkers/serial": ["sim/base", "sim/history", "checkers"],
     "checkers/transactions": ["sim/base", "sim/history", "checkers"],
     "sim": [],
     **{room: LAYERS[:number] for number, room in enumerate(LAYERS)},

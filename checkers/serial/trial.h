@@ -1,0 +1,102 @@
+// How the trials of the serial checker appear in a history. Plain values.
+//
+// A trial lies between two markers. It repeats a prefix and the operations `a` and `b` several times, each time on a
+// new key. The key says how the operations ran, so that logs and SQL statements say so too.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/base/json.h"
+#include "sim/history/op.h"
+
+namespace gyre {
+
+// The `f` of the markers. A user's `f` has no slash.
+inline constexpr std::string_view kWalkTrial = "serial/walk";
+inline constexpr std::string_view kRaceTrial = "serial/race";
+inline constexpr std::string_view kFaultTrial = "serial/interrupt";
+inline constexpr std::string_view kEndOfTrial = "serial/end";
+
+inline bool BeginsTrial(std::string_view f) { return f == kWalkTrial || f == kRaceTrial || f == kFaultTrial; }
+inline bool IsTrialMarker(std::string_view f) { return BeginsTrial(f) || f == kEndOfTrial; }
+
+inline bool IsOfTrial(const Json& witness) { return witness.Find("orders") != nullptr; }
+
+enum class RunMode : char {
+  kSerial = 's',
+  kImmediate = 'i',  // serial, but without the wait between `a` and `b`
+  kConcurrent = 'c',
+  kInterrupted = 'f',
+  kAfterFaults = 'r',
+  kUntouched = 'u',  // only observed
+  kUnchecked = 'w',
+};
+
+// "t003r012sba". All keys have the same length, because results may contain sizes.
+std::string TrialKey(size_t trial, size_t run, RunMode mode, std::string_view order);
+
+struct TrialCall {
+  std::string f;
+  Json arguments;
+  uint32_t invoke = 0;  // the position in the history
+  Instant from;
+  Instant to = {};
+  OpType outcome = OpType::kInfo;
+  Json value = {};  // the result or the error
+};
+
+inline bool IsError(const TrialCall& call) { return call.outcome == OpType::kInfo; }
+
+struct Observation {
+  std::vector<TrialCall> calls;
+  size_t runs = 0;  // that had begun before
+};
+
+struct KeyRun {
+  std::string key;
+  RunMode mode = RunMode::kUnchecked;
+  std::string order;                  // of the invocations: "ab", "ba", "a", "b" or ""
+  std::vector<TrialCall> steps = {};  // the prefix, and then `order`
+  std::vector<Observation> observations = {};
+};
+
+// A run without calls, or nullopt if `key` is null or not a trial's key.
+std::optional<KeyRun> RunOfKey(const Json* key);
+
+struct SerialTrial {
+  std::string kind;
+  uint32_t marker = 0;  // the position in the history
+  size_t prefix = 0;    // its length
+  bool is_symmetric = false;
+  bool has_ended = false;  // before that, a difference may only be a worker that is late
+  std::vector<KeyRun> runs = {};
+};
+
+// Collects the trials of a history, one entry at a time.
+class TrialLog {
+ public:
+  explicit TrialLog(size_t calls_per_observation) : calls_per_observation_(calls_per_observation) {}
+
+  void Add(const Op& op, uint32_t position);
+  const std::vector<SerialTrial>& trials() const { return trials_; }
+
+ private:
+  struct Place {
+    size_t run = 0;
+    std::optional<size_t> observation = {};
+    size_t call = 0;
+  };
+
+  void AddInvocation(const Op& op, uint32_t position);
+
+  const size_t calls_per_observation_;
+  std::vector<SerialTrial> trials_;
+  std::map<ProcessId, Place> in_flight_;  // in the last trial
+};
+
+}  // namespace gyre

@@ -85,7 +85,7 @@ Generated ClientThreads::NextOperation(Instant now) {
   GeneratorContext& context = Refresh(now);
   Generated next = is_draining_ ? Exhausted{} : generator_->Next(context);
   const Emit* const emit = std::get_if<Emit>(&next);
-  if (emit == nullptr || is_probing_) return next;
+  if (emit == nullptr || is_probing_ || emit->is_required) return next;
   const uint64_t key = KeyOf(*emit);
   const int64_t client = decisions_->OverrideOf(kClientKind, key, now);
   if (client <= 0) return next;
@@ -102,7 +102,8 @@ bool ClientThreads::Step(Instant now) {
   Generated next = NextOperation(now);
   if (Emit* emit = std::get_if<Emit>(&next)) {
     // An override may say when it is invoked, whatever became of the operations before it.
-    const Instant forced = is_probing_ ? now : Instant(decisions_->OverrideOf(kOperationKind, KeyOf(*emit), now));
+    const Instant forced =
+        is_probing_ || emit->is_required ? now : Instant(decisions_->OverrideOf(kOperationKind, KeyOf(*emit), now));
     const Instant at = std::max(emit->time, forced > Instant(1) ? forced : std::max(forced, not_before_));
     if (at > now) {
       queue_->SetAlarm(step_, at);
@@ -130,8 +131,8 @@ void ClientThreads::Dispatch(Emit emit, Instant now) {
   generator_->Taken(context_, emit);
   cursor_ = (cursor_ + 1) % static_cast<uint32_t>(threads_.size());
   // Each is worth recording, as it is what one removes: -1 is no operation's value.
-  const bool invoked =
-      is_probing_ || decisions_->Choose(kOperationKind, KeyOf(emit), now, -1, [](Draw&) { return int64_t{1}; }) != 0;
+  const bool invoked = is_probing_ || emit.is_required ||
+                       decisions_->Choose(kOperationKind, KeyOf(emit), now, -1, [](Draw&) { return int64_t{1}; }) != 0;
   if (!invoked) return;
   if (slow_since_.has_value()) not_before_ = now + (now - *slow_since_) / kOperationsPerSlowdown;
   if (emit.deferred) std::tie(emit.f, emit.value) = emit.deferred();

@@ -52,6 +52,7 @@ struct Emit {
   uint64_t index = 0;  // its index there: the operation's key
   // If set, it replaces `f` and `value` at the moment of the invocation. It is never called for a removed operation.
   std::function<std::pair<Atom, Json>()> deferred = nullptr;
+  bool is_required = false;  // it belongs to an earlier operation, so no override removes or moves it
 };
 // Nothing now; ask again after the next event, or at `until` at the latest.
 struct Pending {

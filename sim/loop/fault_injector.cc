@@ -186,6 +186,19 @@ void FaultInjector::OnRequest(std::optional<Fault> fault, Instant now) {
   }
 }
 
+void FaultInjector::Attach(const std::shared_ptr<TrafficShaper>& shaper) {
+  const auto request = [this](std::string_view text, Instant now) {
+    const absl::StatusOr<std::optional<Fault>> fault = hooks_->parse_fault_request(text);
+    if (fault.ok()) OnRequest(*fault, now);
+    return fault.status();
+  };
+  const auto favor_pauses = [this](Instant now) {
+    if (hooks_->at_fault) hooks_->at_fault(now);
+  };
+  shaper->Attach({[this](Instant at) { clients_->StepBy(at); }, request, favor_pauses});
+  system_.transit->DelaySends(config_->driver, [shaper](const DataSend& send) { return shaper->OnSend(send); });
+}
+
 void FaultInjector::RecordForeign(const Fault& fault, Json done, Instant now) {
   clients_->RecordNemesis(Atom(fault.f), Record(fault, now), std::move(done), now);
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/clients/client_threads.h"
+#include "sim/clients/traffic_shaper.h"
 #include "sim/faults/active_faults.h"
 #include "sim/faults/fault_scheduler.h"
 #include "sim/loop/fault_target.h"
@@ -41,6 +42,8 @@ class FaultInjector {
   // Applies a fault that a test has requested, or ends all faults if there is none. The fault stays out of the plan,
   // because the test requests it again in a replay. Requests add up, and an end without an id ends all of its nemesis.
   void OnRequest(std::optional<Fault> fault, Instant now);
+  // Lets the workload delay sends and request faults.
+  void Attach(const std::shared_ptr<TrafficShaper>& shaper);
   // Only records a fault that the container engine has applied for the test. Healing does not end it.
   void RecordForeign(const Fault& fault, Json done, Instant now);
   // Ends all faults, and skips those that would begin within `time`.

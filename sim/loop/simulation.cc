@@ -82,6 +82,7 @@ class Simulation {
       if (phase_ == Phase::kMain) faults_.Suspend(time, now);
     });
     servers_.ExcuseRestarts([this] { return config_.recover_within > Duration() && !faults_.Past().empty(); });
+    if (load.shaper != nullptr) faults_.Attach(load.shaper);
     if (hooks.engine == nullptr) return;
     engine_.emplace(&config, &hooks, &struck_, &queue_, &transit_, &packet_transit_, &servers_, &faults_);
   }

@@ -13,6 +13,7 @@
 #include "sim/clients/client.h"
 #include "sim/clients/generator.h"
 #include "sim/clients/service_watch.h"
+#include "sim/clients/traffic_shaper.h"
 #include "sim/events/findings.h"
 #include "sim/history/op.h"
 #include "sim/loop/coverage.h"
@@ -34,6 +35,7 @@ struct SimulationLoad {
   std::shared_ptr<Generator> probes;  // the operations of the recovery check; nullptr: none
   bool must_serve = false;            // if no operation was served, the probes run anyway, also without faults
   uint64_t probes_per_node = 10;      // in each round of that check
+  std::shared_ptr<TrafficShaper> shaper;  // optional
 };
 
 enum class EndReason : uint8_t {

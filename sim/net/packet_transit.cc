@@ -158,7 +158,15 @@ std::optional<Instant> PacketTransit::Arrival(const UnderWay& under_way, uint64_
   const std::optional<Instant> at =
       transit_->network().Arrival(key, NodeId(packet.src), NodeId(packet.dest), transit_->roster(), now, bytes);
   const bool is_new_data = under_way.tries == 0 && packet.kind == Packet::Kind::kData && !packet.bytes.empty();
-  return at.has_value() && is_new_data && data_delay_ ? *at + data_delay_(packet, under_way.id, key, now) : at;
+  if (!at.has_value() || !is_new_data) return at;
+  if (data_delay_) return *at + data_delay_(packet, under_way.id, key, now);
+  if (!transit_->delays_sends()) return at;
+  const DataSend send = {.is_request = packet.src == packet.connection.initiator,
+                         .connection = uint64_t{packet.connection.initiator} << 32 | packet.connection.count,
+                         .bytes = packet.bytes,
+                         .now = now,
+                         .arrival = *at};
+  return *at + transit_->DelayOf(NodeId(packet.src), NodeId(packet.dest), send);
 }
 
 // The first packet that is not in flight was lost.

@@ -85,6 +85,14 @@ void Transit::NoteLink(NodeId src, NodeId dest, Instant now) {
   link_listener_(src, dest, now);
 }
 
+Duration Transit::DelayOf(NodeId src, NodeId dest, DataSend send) const {
+  send.src = roster_.name(src);
+  send.dest = roster_.name(dest);
+  send.is_from_client = roster_.role(src) == NodeRole::kClient || send.src == driver_;
+  send.is_to_client = roster_.role(dest) == NodeRole::kClient || send.dest == driver_;
+  return send.is_from_client && send.is_to_client ? Duration() : send_delay_(send);
+}
+
 MessageId Transit::Send(uint32_t slot, NodeId sender, Instant now) {
   slots_[slot].id = MakeId(sender);
   slots_[slot].ordinal = sent();
@@ -97,10 +105,19 @@ MessageId Transit::Send(uint32_t slot, NodeId sender, Instant now) {
   }
   Record(JournalRecord::Kind::kSend, message, now, message.body);
   if (hooks_->net_log) hooks_->net_log(true, now, message, roster_);
-  const Deliveries deliveries = network_.Route(message, roster_, now);
+  Deliveries deliveries = network_.Route(message, roster_, now);
   if (deliveries.empty()) {
     Drop(slot, now, "loss");
     return id;
+  }
+  if (delays_sends()) {
+    const auto [low, high] = std::minmax({message.src.value(), message.dest.value()});
+    const DataSend send = {.is_request = message.body.find("\"in_reply_to\"") == std::string::npos,
+                           .connection = uint64_t{high} << 32 | low,
+                           .bytes = message.type,
+                           .now = now,
+                           .arrival = deliveries[0].at};
+    deliveries[0].at = send.arrival + DelayOf(message.src, message.dest, send);
   }
   for (size_t i = 1; i < deliveries.size(); ++i) {
     const uint32_t copy = Acquire();

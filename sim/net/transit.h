@@ -60,6 +60,15 @@ class Transit {
   }
   void NoteLink(NodeId src, NodeId dest, Instant now);
 
+  // `delay` gets all data except that between two clients. `driver` names a server that counts as a client.
+  void DelaySends(std::string driver, std::function<Duration(const DataSend&)> delay) {
+    driver_ = std::move(driver);
+    send_delay_ = std::move(delay);
+  }
+  bool delays_sends() const { return send_delay_ != nullptr; }
+  // Sets the ends of `send`. REQUIRES: delays_sends().
+  Duration DelayOf(NodeId src, NodeId dest, DataSend send) const;
+
   // Messages sent so far.
   uint64_t sent() const { return stats_.all.send; }
   uint64_t sent_by(NodeId sender) const { return sent_by_[sender.value()]; }
@@ -78,6 +87,8 @@ class Transit {
   std::vector<uint32_t> sent_by_;         // by NodeId
   std::array<std::bitset<64>, 64> used_links_;
   std::function<void(NodeId, NodeId, Instant)> link_listener_;
+  std::string driver_;
+  std::function<Duration(const DataSend&)> send_delay_;
   std::vector<Message> slots_;
   std::vector<uint32_t> free_;
   NetStats stats_;

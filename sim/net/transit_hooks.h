@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <string_view>
 
 #include "sim/base/time.h"
 #include "sim/history/journal.h"
@@ -10,6 +11,19 @@
 #include "sim/net/decisions.h"
 
 namespace gyre {
+
+// A message, or a packet with data, when it is first sent. The texts are valid only during the call.
+struct DataSend {
+  std::string_view src = {};
+  std::string_view dest = {};
+  bool is_from_client = false;
+  bool is_to_client = false;
+  bool is_request = false;  // its sender opened the connection, or the message is not a reply
+  uint64_t connection = 0;  // equal in both directions
+  std::string_view bytes;   // of a packet, or the type of a message
+  Instant now;
+  Instant arrival;
+};
 
 struct TransitHooks {
   JournalWriter* journal = nullptr;  // required

@@ -16,6 +16,7 @@
 #include "tools/explain/story/fault_moments.h"
 #include "tools/explain/story/request_story.h"
 #include "tools/explain/story/stack_story.h"
+#include "tools/explain/story/statements.h"
 #include "tools/explain/story/story_json.h"
 #include "tools/explain/story/tellers.h"
 #include "tools/explain/words/findings.h"
@@ -190,6 +191,7 @@ absl::Status AddEvidence(const std::string& directory, const std::vector<RunFind
     AddLostWrites(findings, &story);
     AddFaultContext(evidence, &story);
     AddStacks(evidence, &story);
+    if (is_first) AddStatements(evidence, &story);
     OrderAsAtServer(evidence, &story);
   }
   return absl::OkStatus();

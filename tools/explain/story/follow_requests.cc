@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "absl/strings/match.h"
+#include "checkers/serial/trial.h"
 #include "sim/base/digest.h"
 #include "sim/base/probe.h"
 #include "tools/explain/story/fault_moments.h"
@@ -130,6 +131,7 @@ class RequestSelector {
       Candidate candidate{std::move(request)};
       const uint64_t content = Describe(own, &candidate);
       const ServiceCall& main = MainCallOf(candidate.request, evidence_);
+      if (!candidate.is_own && IsOfTrial(story_.witness)) continue;  // the other keys are independent
       if (main.protocol == "tls" && !candidate.has_failed) continue;
       if (main.outcome == ServiceCall::Outcome::kNoResponse && !candidate.has_failed && !candidate.is_hit) continue;
       auto& [known, place] = latest[Concat(main.from, " ", main.to, " ", main.request)];

@@ -6,6 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
+#include "checkers/serial/trial.h"
 #include "checkers/user_call.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
@@ -51,6 +52,7 @@ void EraseToldOperations(const Story& story, const Evidence& evidence, std::vect
 
 // Whether the checker's text has only the headline, the summary and the operations of the moments.
 bool RepeatsStory(const Story& story, const Evidence& evidence) {
+  if (IsOfTrial(story.witness)) return true;
   const std::optional<AnomalyWords> words =
       WordsOf({story.kind, story.witness}, evidence.history(), evidence.options(), OpPositions::kOmitted);
   if (!words.has_value() || !words->steps.empty()) return false;
@@ -163,9 +165,10 @@ std::string MomentsInMarkdown(const std::vector<Moment>& moments, const HeadLimi
 
 std::string BlocksInMarkdown(const std::vector<EvidenceBlock>& blocks, const HeadLimits& limits) {
   std::string text;
-  for (size_t i = 0; i < std::min(blocks.size(), limits.blocks); ++i) {
+  for (size_t i = 0; i < blocks.size(); ++i) {
+    if (i >= limits.blocks && !blocks[i].is_whole) continue;
     text += Concat(EscapeForMarkdown(blocks[i].title), "\n\n");
-    for (size_t k = 0; k < std::min(blocks[i].lines.size(), limits.block_lines); ++k) {
+    for (size_t k = 0; k < blocks[i].lines.size() && (k < limits.block_lines || blocks[i].is_whole); ++k) {
       text += Concat("    ", Folded("      ", blocks[i].lines[k], kTerminalColumns + 2).substr(6));
     }
     if (!blocks[i].lines.empty()) text += "\n";

@@ -247,7 +247,8 @@ Story TellAnomaly(const Anomaly& anomaly, const std::string& text, const Evidenc
   story.witness = anomaly.witness;
   story.assertion = AssertionIn(anomaly.witness);
   AddObjects(anomaly.witness, &story);
-  if (!TellWell(anomaly, evidence, &story) && !TellCommand(anomaly, evidence, &story)) {
+  if (!TellWell(anomaly, evidence, &story) && !TellCommand(anomaly, evidence, &story) &&
+      !TellSerial(anomaly, evidence, &story)) {
     TellPlainly(anomaly, evidence, &story);
   }
   if (const Json* why = anomaly.witness.Find("why"); why != nullptr && why->is_string() && story.why.empty()) {

@@ -40,6 +40,7 @@ struct Sight {
 struct EvidenceBlock {
   std::string title;
   std::vector<std::string> lines;  // the most important first
+  bool is_whole = false;           // even a short report has all lines
 };
 
 struct Story {

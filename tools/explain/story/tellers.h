@@ -19,6 +19,8 @@ bool TellTransaction(const Anomaly& anomaly, const Evidence& evidence, Story* st
 bool TellAnswer(const Anomaly& anomaly, const Evidence& evidence, Story* story);
 // A test command that failed: what it printed, and what other nodes had answered it.
 bool TellCommand(const Anomaly& anomaly, const Evidence& evidence, Story* story);
+// An anomaly of the serial checker.
+bool TellSerial(const Anomaly& anomaly, const Evidence& evidence, Story* story);
 // Whatever the witness names, in the words that all anomalies have (tools/explain/words).
 void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story);
 

@@ -9,8 +9,9 @@ namespace gyre {
 namespace {
 
 constexpr AnomalyFamily (*kFamilies[])() = {
-    AnswerAnomalies, CommandAnomalies, CounterAnomalies,  LinearizableAnomalies, LockAnomalies,        LogAnomalies,
-    QueueAnomalies,  SetAnomalies,     SnapshotAnomalies, SuccessAnomalies,      TransactionAnomalies, UserAnomalies,
+    AnswerAnomalies,      CommandAnomalies, CounterAnomalies, LinearizableAnomalies, LockAnomalies,
+    LogAnomalies,         QueueAnomalies,   SetAnomalies,     SnapshotAnomalies,     SuccessAnomalies,
+    TransactionAnomalies, UserAnomalies,    SerialAnomalies,
 };
 
 bool IsOf(std::string_view kind, std::string_view row) {

@@ -48,6 +48,7 @@ AnomalyFamily LinearizableAnomalies();
 AnomalyFamily LockAnomalies();
 AnomalyFamily LogAnomalies();
 AnomalyFamily QueueAnomalies();
+AnomalyFamily SerialAnomalies();
 AnomalyFamily SetAnomalies();
 AnomalyFamily SnapshotAnomalies();
 AnomalyFamily SuccessAnomalies();

@@ -56,6 +56,17 @@ bool IsListOfStrings(const Json& list) {
          std::all_of(list.AsArray().begin(), list.AsArray().end(), [](const Json& each) { return each.is_string(); });
 }
 
+// Unlike the other checkers, it takes the operations in the user's own form.
+absl::Status ReadSerialChecker(WorkloadDescription* description) {
+  absl::StatusOr<SerialOptions> options = ReadSerialOptions(description->checker_options);
+  if (!options.ok()) return options.status();
+  description->checker.clear();
+  description->serial = *std::move(options);
+  absl::Status status;
+  for (const Json& op : description->serial->observe) status.Update(CheckUserOp(op, *description, "option observe"));
+  return status;
+}
+
 }  // namespace
 
 std::string IndentedTail(std::string_view output) {
@@ -184,7 +195,7 @@ absl::Status WorkloadProgram::Describe() {
                   .final_ops = final_ops.AsArray(),
                   .nodes = {}};
   for (const Json& node : nodes.AsArray()) description_.nodes.push_back(node.AsString());
-  absl::Status status;
+  absl::Status status = checker == Json(kSerialChecker) ? ReadSerialChecker(&description_) : absl::OkStatus();
   for (const Json& op : description_.final_ops) status.Update(CheckUserOp(op, description_, "final"));
   return status;
 }

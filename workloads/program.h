@@ -8,11 +8,13 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
+#include "checkers/serial/options.h"
 #include "sim/base/json.h"
 #include "sim/base/scoped_fd.h"
 #include "sim/base/time.h"
@@ -33,10 +35,11 @@ struct WorkloadDescription {
   Json initial;
   bool is_timed = false;
   bool keeps_clients = false;
-  std::string checker;  // a built-in checker, or empty
+  std::string checker;  // a built-in checker other than `serial`, or empty
   Json checker_options;
   Json::Array final_ops;
   std::vector<std::string> nodes;  // that clients use; empty: all
+  std::optional<SerialOptions> serial = {};
 };
 
 class WorkloadProgram {

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "checkers/compose.h"
 #include "checkers/linearizable/user_model.h"
+#include "checkers/serial/serial.h"
 #include "checkers/user_call.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
@@ -179,7 +180,7 @@ absl::Status CheckCheckerOf(const WorkloadDescription& description) {
   const Judge* judge = FindJudge(description.checker);
   if (judge == nullptr) {
     return absl::InvalidArgumentError(Concat("The workload's checker '", description.checker,
-                                             "' does not exist. `gyre check --help` lists the checkers."));
+                                             "' does not exist. Use serial, or one that `gyre check --help` lists."));
   }
   for (const auto& [name, value] : description.checker_options.AsObject()) {
     if (HasOption(*judge, name)) continue;
@@ -192,7 +193,8 @@ absl::Status CheckCheckerOf(const WorkloadDescription& description) {
 absl::StatusOr<Verdict> CheckWithProgram(WorkloadProgram& program, const History& history, const CheckOptions& options,
                                          bool keyed) {
   const WorkloadDescription& description = program.description();
-  const std::vector<UserCall> calls = UserCallsIn(history, keyed);
+  std::vector<UserCall> calls = UserCallsIn(history, keyed);
+  std::erase_if(calls, [&](const UserCall& call) { return IsTrialMarker(history[call.invoke].f.text()); });
   std::vector<std::pair<std::string, Verdict>> parts;
   absl::Status status;
   const auto add = [&](const char* name, absl::StatusOr<Verdict> verdict) {
@@ -207,6 +209,7 @@ absl::StatusOr<Verdict> CheckWithProgram(WorkloadProgram& program, const History
     add("invariants", CheckInvariantsOfAllPhases(program, history, calls, options));
   }
   if (status.ok() && !description.checker.empty()) add("checker", CheckWithBuiltIn(description, history, options));
+  if (status.ok() && description.serial) add("checker", CheckSerial(history, *description.serial));
   if (!status.ok()) return status;
   if (parts.size() == 1) return std::move(parts[0].second);
 

@@ -17,11 +17,13 @@
 #include "workloads/program_check.h"
 #include "workloads/registry.h"
 #include "workloads/scripts.h"
+#include "workloads/serial/serial_load.h"
 
 namespace gyre {
 namespace {
 
 constexpr uint64_t kRepeatedGenerates = 16;  // the first operations are generated twice, to detect hidden state
+constexpr uint64_t kRepeatedTrialSteps = 2;  // each step has many samples
 constexpr uint64_t kMaxMixedOptions = 64;
 constexpr size_t kEarlierCandidates = 64;
 constexpr uint64_t kFinalAttempts = 5;
@@ -47,6 +49,31 @@ uint64_t MixedChoice(uint64_t seed, uint64_t position, uint64_t bound, Draw& dra
 }
 
 uint64_t KeyOfDraw(uint64_t index, uint64_t position) { return Key(kDrawKind).Add(index).Add(position).hash(); }
+
+// With `is_repeated`, a second call with the same answers must give the same operation.
+absl::StatusOr<Json> GenerateOperation(WorkloadProgram& program, uint64_t index, GenerateAnswer answer,
+                                       bool is_repeated) {
+  const Json request = Json::ObjectOf({{"type", "generate"}, {"index", index}});
+  std::vector<std::pair<Json, Json>> answered;
+  absl::StatusOr<Json> op = program.Ask(request, "op", [&](const Json& question) {
+    absl::StatusOr<Json> value = answer(question);
+    if (value.ok() && is_repeated) answered.emplace_back(question, *value);
+    return value;
+  });
+  if (!op.ok()) return op;
+  if (absl::Status status = CheckUserOp(*op, program.description(), "generate"); !status.ok()) return status;
+  if (!is_repeated) return op;
+  const absl::Status is_impure = absl::InvalidArgumentError(
+      "The workload's generate gave two different operations for the same draws. It must take all randomness from "
+      "its draw argument, and keep no state. For unique values, use the draw's index.");
+  size_t next = 0;
+  absl::StatusOr<Json> again = program.Ask(request, "op", [&](const Json& question) -> absl::StatusOr<Json> {
+    if (next == answered.size() || answered[next].first != question) return is_impure;
+    return answered[next++].second;
+  });
+  if (again.ok() && *again != *op) return is_impure;
+  return again;
+}
 
 class ProgramGenerator : public Generator {
  public:
@@ -124,31 +151,17 @@ class ProgramGenerator : public Generator {
   }
 
   absl::StatusOr<Json> Generate() {
-    const Json request = Json::ObjectOf({{"type", "generate"}, {"index", current_}});
-    std::vector<std::pair<Json, Json>> answered;
+    std::vector<Json> answers;
     sources_.clear();
-    absl::StatusOr<Json> op = load_.program->Ask(request, "op", [&](const Json& question) {
-      absl::StatusOr<Json> value = Answer(question, answered.size());
-      if (value.ok()) answered.emplace_back(question, *value);
+    const auto answer = [&](const Json& question) {
+      absl::StatusOr<Json> value = Answer(question, answers.size());
+      if (value.ok()) answers.push_back(*value);
       return value;
-    });
-    if (!op.ok()) return op;
-    if (absl::Status status = CheckUserOp(*op, load_.program->description(), "generate"); !status.ok()) return status;
-    if (load_.derived != nullptr && !sources_.empty()) {
-      load_.derived->push_back({current_, {}, sources_});
-      for (const auto& [question, answer] : answered) load_.derived->back().answers.push_back(answer);
-    }
-    if (generated_++ >= kRepeatedGenerates) return op;
-    const absl::Status is_impure = absl::InvalidArgumentError(
-        "The workload's generate gave two different operations for the same draws. It must take all randomness from "
-        "its draw argument, and keep no state. For unique values, use the draw's index.");
-    size_t next = 0;
-    absl::StatusOr<Json> again = load_.program->Ask(request, "op", [&](const Json& question) -> absl::StatusOr<Json> {
-      if (next == answered.size() || answered[next].first != question) return is_impure;
-      return answered[next++].second;
-    });
-    if (again.ok() && *again != *op) return is_impure;
-    return again;
+    };
+    absl::StatusOr<Json> op = GenerateOperation(*load_.program, current_, answer, generated_++ < kRepeatedGenerates);
+    if (op.ok() && load_.derived != nullptr && !sources_.empty())
+      load_.derived->push_back({current_, std::move(answers), sources_});
+    return op;
   }
 
   const ProgramLoad load_;
@@ -222,6 +235,7 @@ class ProgramClient : public Client {
 
   ClientAction Invoke(const Op& op) override {
     if (!load_.mistake->ok()) return Completion{OpType::kFail, op.value, Json(), Json()};
+    if (IsTrialMarker(op.f.text())) return Completion{OpType::kOk, Json::Object(), Json(), Json()};
     Json call = description_.checker.empty() ? UserOpOf(op.f.text(), op.value)
                                              : Json::ObjectOf({{"f", op.f.text()}, {"value", op.value}});
     if (description_.invokes) {
@@ -283,6 +297,10 @@ absl::Status AddScripted(const Script& script, const WorkloadDescription& descri
                          std::vector<std::pair<Atom, Json>>* final_ops) {
   for (const std::vector<ScriptedOp>* phase : {&script.main, &script.last}) {
     for (const ScriptedOp& op : *phase) {
+      if (BeginsTrial(op.f) && !description.serial.has_value()) {
+        return absl::InvalidArgumentError(
+            "The saved operations are trials of the checker serial, which the workload no longer uses.");
+      }
       if (!description.checker.empty() || op.value.is_object()) continue;
       return absl::InvalidArgumentError(Concat("The workload does not accept the saved operation ", Quoted(Json(op.f)),
                                                " with the value ", Quoted(op.value),
@@ -300,6 +318,19 @@ absl::Status AddScripted(const Script& script, const WorkloadDescription& descri
     if (std::ranges::count(*final_ops, saved) == 0) final_ops->push_back(saved);
   }
   return absl::OkStatus();
+}
+
+TrialSettings TrialSettingsOf(const ProgramLoad& load) {
+  const auto generate = [load](uint64_t index, GenerateAnswer answer) {
+    if (!load.mistake->ok()) return Json();
+    const absl::StatusOr<Json> op = GenerateOperation(*load.program, index, answer, index <= kRepeatedTrialSteps);
+    *load.mistake = op.status();
+    return op.value_or(Json());
+  };
+  return {.options = *load.program->description().serial,
+          .generate = generate,
+          .mistake = load.mistake,
+          .tried = load.tried_faults};
 }
 
 }  // namespace
@@ -355,6 +386,7 @@ Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& opt
   workload.client.make = [load](const ClientContext& context) {
     return std::make_unique<ProgramClient>(load, context);
   };
+  if (description.serial.has_value()) AddTrials(TrialSettingsOf(load), options, &workload);
   return workload;
 }
 

@@ -23,8 +23,9 @@ struct ProgramLoad {
   WorkloadProgram* program = nullptr;
   std::string driver;  // the node on which the program invokes operations
   Decisions* decisions = nullptr;
-  absl::Status* mistake = nullptr;            // gets the first error of `generate`, which ends the main phase
-  std::vector<DerivedOp>* derived = nullptr;  // optional
+  absl::Status* mistake = nullptr;                      // gets the first error of `generate`, which ends the main phase
+  std::vector<DerivedOp>* derived = nullptr;            // optional
+  std::map<std::string, bool>* tried_faults = nullptr;  // as in TrialSettings
 };
 
 // Rejects a workload that has no source of operations, or no way to invoke them.

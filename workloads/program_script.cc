@@ -8,6 +8,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
+#include "checkers/serial/trial.h"
 #include "checkers/user_call.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
@@ -156,9 +157,12 @@ absl::Status CheckStillGenerated(WorkloadProgram& program, const Script& script,
   std::map<std::string, Json::Array> succeeded;
   for (UserCall& call : UserCallsIn(history)) {
     const std::string f(history[call.invoke].f.text());
-    if (history[call.invoke].final || history[call.invoke].recovery) continue;
+    if (history[call.invoke].final || history[call.invoke].recovery || IsTrialMarker(f)) continue;
     missing.insert(f);
     if (call.outcome == OpType::kOk) succeeded[f].push_back(std::move(call.op));
+  }
+  if (const std::optional<SerialOptions>& serial = program.description().serial) {
+    for (const Json& op : serial->observe) missing.erase(op.Find("f")->AsString());
   }
   std::set<std::string> generated;
   for (uint64_t i = 0; i < kMaxSamples && !missing.empty(); ++i) {

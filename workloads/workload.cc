@@ -39,14 +39,16 @@ GeneratorPtr MainPhase(const WorkloadOptions& options, GeneratorPtr workload) {
                    Stagger("clients", MeanGap(options.rate), std::move(workload), options.groups_operations));
 }
 
-SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, ScriptPlay* script) {
+SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, ScriptPlay* script, ScriptFeed* recorded) {
   SimulationLoad load;
   load.client = std::move(workload.client);
   load.opening = std::move(workload.opening);
   const std::shared_ptr<Generator> generator = std::move(workload.generator);
-  load.generator =
-      script == nullptr ? MainPhase(options, std::make_unique<SharedGenerator>(generator))
-                        : Scripted(script, generator);
+  load.generator = script == nullptr ? std::make_unique<SharedGenerator>(generator) : Scripted(script, generator);
+  if (script == nullptr && !workload.expand) load.generator = MainPhase(options, std::move(load.generator));
+  if (recorded != nullptr) load.generator = Recording(std::move(load.generator), recorded);
+  if (workload.expand) load.generator = workload.expand(std::move(load.generator));
+  load.shaper = std::move(workload.shaper);
   if (workload.probes_per_node > 0) load.probes = generator;
   load.must_serve = script != nullptr;  // a crash may shrink to no operations
   load.probes_per_node = workload.probes_per_node;

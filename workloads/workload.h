@@ -44,6 +44,10 @@ struct WorkloadOptions {
   bool repeats_command = false;   // it runs before, during and after the faults (repeated_test.h)
   bool parity_maelstrom = false;  // errors end operations as there, where we differ
   const Script* script = nullptr;  // borrowed; nullptr: the generator decides the main phase
+  // For the trials of the serial checker.
+  std::vector<std::pair<std::string, std::string>> trial_faults;  // kinds and nodes
+  bool has_crash_points = false;
+  std::optional<Duration> converge_within;
 
   std::string ValueOf(const OwnOption& option) const {
     const auto found = own.find(option.name);
@@ -68,6 +72,9 @@ struct Workload {
   uint64_t probes_per_node = 10;       // as in SimulationLoad; 0: the recovery check does not use `generator`
   std::vector<SetupRequest> setup;     // after init
   std::shared_ptr<const ReplyCensus> census;
+  // Optional: wraps the main phase, and adds operations that no script has. `generator` then paces and ends itself.
+  std::function<GeneratorPtr(GeneratorPtr)> expand;
+  std::shared_ptr<TrafficShaper> shaper;
   // How a script (sim/clients/script.h) can replace the generator.
   enum class Scripting : uint8_t {
     kGenerated,  // the final phase follows from the main phase, so the script has only the main phase
@@ -87,6 +94,8 @@ struct Workload {
 GeneratorPtr MainPhase(const WorkloadOptions& options, GeneratorPtr workload);
 
 // The workload as the simulation takes it. If `script` is given, it replaces the generator in the main phase.
-SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, ScriptPlay* script = nullptr);
+// `recorded` is as in Recording.
+SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, ScriptPlay* script = nullptr,
+                        ScriptFeed* recorded = nullptr);
 
 }  // namespace gyre

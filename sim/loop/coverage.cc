@@ -77,6 +77,8 @@ void WriteExercise(const Coverage& coverage, Json* json) {
   const std::map<std::string, bool>& lines = coverage.model_lines;
   if (!lines.empty()) json->Set("model_lines", Json::Object(lines.begin(), lines.end()));
   if (!coverage.outages.empty()) json->Set("outages", Json::Object(coverage.outages.begin(), coverage.outages.end()));
+  if (coverage.errors.count > 0) json->Set("errors_without_faults", ToJson(coverage.errors));
+  if (!coverage.masked.empty()) json->Set("masked", Json::Array(coverage.masked.begin(), coverage.masked.end()));
   if (coverage.longest_wait > Duration()) json->Set("longest_wait_s", InSeconds(coverage.longest_wait));
 }
 
@@ -89,6 +91,8 @@ void ReadExercise(const Json& json, Coverage* coverage) {
   for (const Json& row : ListIn(json, "services")) coverage->services.push_back(ServiceFromJson(row));
   coverage->model_lines = ModelLinesFromJson(FieldIn(json, "model_lines"));
   coverage->outages = ModelLinesFromJson(FieldIn(json, "outages"));
+  coverage->errors = ErrorsIn(json);
+  for (const Json& field : ListIn(json, "masked")) coverage->masked.insert(field.is_string() ? field.AsString() : "");
   coverage->longest_wait = TimeIn(json, "longest_wait_s");
 }
 
@@ -99,6 +103,15 @@ std::map<std::string, bool> ModelLinesFromJson(const Json& json) {
   if (!json.is_object()) return lines;
   for (const auto& [place, ran] : json.AsObject()) lines[place] = ran == Json(true);
   return lines;
+}
+
+Json ToJson(const ErrorsSeen& errors) {
+  return Json::ObjectOf({{"count", errors.count}, {"first", errors.first}, {"logged", errors.logged}});
+}
+
+ErrorsSeen ErrorsIn(const Json& object) {
+  const Json& json = FieldIn(object, "errors_without_faults");
+  return {CountIn(json, "count"), TextIn(json, "first"), TextIn(json, "logged")};
 }
 
 std::string_view ToString(Reaction reaction) { return kReactions[static_cast<size_t>(reaction)]; }

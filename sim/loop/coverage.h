@@ -85,6 +85,17 @@ struct ServiceSeen {
 };
 Json ToJson(const ServiceSeen& service);
 
+// The operations that got an error or a timeout before the first fault.
+struct ErrorsSeen {
+  uint64_t count = 0;
+  std::string first = {};   // the operation and its error
+  std::string logged = {};  // a node and the exception that it logged during that operation; may be empty
+  bool operator==(const ErrorsSeen& other) const = default;
+};
+Json ToJson(const ErrorsSeen& errors);
+// Reads the field "errors_without_faults" of `object`.
+ErrorsSeen ErrorsIn(const Json& object);
+
 struct Coverage {
   // The type of a message, and that of the next; sorted, each once.
   std::vector<std::pair<std::string, std::string>> pairs;
@@ -100,6 +111,8 @@ struct Coverage {
   std::map<std::string, bool> model_lines = {};  // of a workload program, by "seats.py:27": whether the line ran
   Duration longest_wait = {};  // as in FaultScheduler
   std::map<std::string, bool> outages = {};  // the pairs of the plan (outage_plan.h): whether this run had each
+  ErrorsSeen errors = {};
+  std::set<std::string> masked = {};  // the fields that the serial checker took for ids or times
 
   bool operator==(const Coverage& other) const = default;
 };

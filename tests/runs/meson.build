@@ -10,7 +10,7 @@ foreach name : [
   'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_shrinking', 'own_tests', 'own_timeouts', 'own_workloads',
   'judge', 'locks', 'machine', 'phases', 'power', 'probes', 'project', 'races', 'report_runs', 'runner_start', 'several_bugs',
   'starts',
-  'plan', 'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'server_errors', 'services', 'examples', 'sharing', 'shrink', 'slurm',
+  'plan', 'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'serial', 'server_errors', 'services', 'examples', 'sharing', 'shrink', 'slurm',
   'snapshots', 'sockets', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes',
   'variants', 'verdicts', 'zoo'
 ]
@@ -40,7 +40,7 @@ test('runs_restricted', find_program('python3'), args: files('restricted_test.py
   suite: 'runs', timeout: 300, is_parallel: false, priority: 100)
 # The wide versions of some have a test of their own.
 foreach name : ['bisect', 'busy_machine', 'debugger', 'examples', 'ignore', 'kinds', 'locks', 'mutations', 'new', 'nodes', 'outages', 'retries',
-    'same_again', 'sharing', 'shrink', 'txn_nodes', 'zoo']
+    'same_again', 'serial', 'sharing', 'shrink', 'txn_nodes', 'zoo']
   test('runs_' + name + '_all', as_user, args: ['python3', files(name + '_test.py'), '--all'], env: runs_env, depends: gyre,
     suite: ['runs', 'wide'], timeout: 4 * 3600)
 endforeach

@@ -17,6 +17,7 @@
 #include "tools/cli/saved_test.h"
 #include "tools/cli/shrink.h"
 #include "tools/cli/sweep_engine.h"
+#include "tools/explain/sweep_exercise.h"
 #include "tools/resolve/stack.h"
 #include "tools/search/sweep/shared_starts.h"
 #include "tools/store/run_record.h"
@@ -199,7 +200,10 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const KnownFail
   const absl::StatusOr<Json> result = ParseJson(ended.line);
   end.status = result.ok() ? static_cast<ExitStatus>(result->Find("status")->AsInt()) : ExitStatus::kBug;
   if (end.status == ExitStatus::kValid) {
-    console.Print("A run without faults is valid. Starting the sweep.\n\n");
+    const absl::StatusOr<std::string> text = ReadFile(LatestIn(line.options.place.store) + "/results.json");
+    const std::string errors = ErrorsText(ErrorsIn(ParseJson(text.value_or("")).value_or(Json())));
+    console.Print(Concat(errors.empty() ? "" : Concat("Warning: ", errors, "\n"),
+                         "A run without faults is valid. Starting the sweep.\n\n"));
     return end;
   }
   const absl::StatusOr<RunRecord> record = ReadRecord(BehindLink(LatestIn(line.options.place.store)));

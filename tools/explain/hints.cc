@@ -86,7 +86,7 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
 // A passing run shows nothing about faults if it ended before the first fault.
 std::string HintOfCalmRun(const RunConfig& config, const SimulationResult& simulation) {
   const Duration took = std::min(simulation.end - simulation.main_start, config.time_limit);
-  const bool has_begun = !config.faults.empty() && config.faults[0].at <= took;
+  const bool has_begun = config.has_trials || (!config.faults.empty() && config.faults[0].at <= took);
   if (has_begun || config.nemesis.faults.empty() || config.nemesis.interval.has_value()) return "";
   const auto strikes = [&](const std::string& name) {
     const size_t count = StruckBy(name, config).size();

@@ -341,7 +341,9 @@ std::string FormatStart(const RunConfig& config) {
   // Saved operations have their own times, so the rate does not apply.
   const std::string load =
       config.script.has_value()
-          ? Counted(config.script->main.size(), "saved operation")
+          ? Counted(config.script->main.size(), config.has_trials ? "saved trial" : "saved operation")
+      : config.has_trials
+          ? "serial checker"
           : Concat(FormatDuration(config.time_limit, Seconds(1)), " s at ", FormatDecimal(config.rate), "/s");
   return Concat(
       "Seed ", ToString(SeedOf(config)), ": ", config.workload, ", ", Counted(ServerNames(config.nodes).size(), "node"),
@@ -385,7 +387,8 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
   out += Concat(WhyUnknown(result), WhatWentWrong(config, result, colour), Exceptions(result), "\n");
   for (const auto& [label, text] :
        {std::pair("operations", Operations(result, summary)), std::pair("clients", Clients(config, summary)),
-        std::pair("checker", Checker(result)),
+        std::pair("errors", ErrorsText(summary.coverage.errors)), std::pair("checker", Checker(result)),
+        std::pair("masked", MaskedFieldsText(summary.coverage.masked)),
         std::pair("stable", StableLatencies(result)), std::pair("assertions", AssertionsText(result)),
         std::pair("messages", Messages(result, summary)), std::pair("packets", Packets(result, summary)),
         std::pair("faults", FaultCounts(config, result.simulation)), std::pair("time", Time(summary))}) {

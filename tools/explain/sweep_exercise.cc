@@ -78,7 +78,8 @@ std::string RoughTime(Duration time) {
 bool IsLongWait(Duration wait) { return wait > kLongWait; }
 
 bool ReplacesClients(const RunConfig& config) {
-  return HasRealServers(config) && HasNode(config, &NodeTraits::defines_operations) && !config.keeps_clients;
+  return HasRealServers(config) && HasNode(config, &NodeTraits::defines_operations) && !config.keeps_clients &&
+         !config.has_trials;
 }
 
 std::string ReplacedClientsText(uint64_t count) {
@@ -86,6 +87,17 @@ std::string ReplacedClientsText(uint64_t count) {
   return Concat(
       count, count == 1 ? " client was" : " clients were",
       " replaced after an unknown outcome. To test how a client reconnects, set keep_clients in the workload.");
+}
+
+std::string ErrorsText(const ErrorsSeen& errors) {
+  if (errors.count == 0) return "";
+  return EscapeForTerminal(Concat(Counted(errors.count, "operation"), " got an error without any fault. The first was ",
+                                  errors.first, errors.logged.empty() ? "" : ". ", errors.logged));
+}
+
+std::string MaskedFieldsText(const std::set<std::string>& fields) {
+  constexpr size_t kMaskedColumns = 300;
+  return Shortened(EscapeForTerminal(absl::StrJoin(fields, ", ")), kMaskedColumns);
 }
 
 void SweepExercise::Expect(const RunConfig& config) {
@@ -99,6 +111,7 @@ void SweepExercise::Expect(const RunConfig& config) {
               .has_interval = config.nemesis.interval.has_value() && config.parity.empty(),
               .allows_long_outages = config.longest_outage > kLongestOrdinaryHold,
               .replaces_clients = ReplacesClients(config),
+              .has_trials = config.has_trials,
               .planned_outage = PlannedOutageOf(episodes),
               .left_out = config.parity.empty() ? FaultsLeftOut(config) : std::vector<std::string>(),
               .command_with_all = CommandWithAllFaults(config)};
@@ -124,6 +137,12 @@ void SweepExercise::Add(uint64_t seed, const Coverage& coverage) {
   }
   for (const auto& [place, ran] : coverage.model_lines) model_lines_[place] |= ran;
   for (const auto& [name, is_tried] : coverage.outages) outages_[name] |= is_tried;
+  masked_.insert(coverage.masked.begin(), coverage.masked.end());
+  if (errors_.count == 0) {
+    errors_ = {0, coverage.errors.first, coverage.errors.logged};
+    seed_of_error_ = seed;
+  }
+  errors_.count += coverage.errors.count;
   if (IsLongWait(coverage.longest_wait)) ++waiting_seeds_;
 }
 
@@ -157,6 +176,8 @@ std::string SweepExercise::Text() const {
     operations.push_back({NameCell(seen->name), Concat(seen->ok), Concat(seen->failed), Concat(seen->unknown)});
   }
   std::string text = Aligned(std::move(services), kMaxServiceRows) + Aligned(std::move(operations), kMaxOperationRows);
+  if (errors_.count > 0) text += Concat(ErrorsText(errors_), " (seed ", seed_of_error_, ")\n");
+  if (!masked_.empty()) text += Concat("Masked as ids or times: ", MaskedFieldsText(masked_), "\n");
   if (ReplacedClients() > 0) text += Concat(ReplacedClientsText(ReplacedClients()), "\n");
   if (const std::vector<std::string> lines = UnreachedModelLines(); !lines.empty()) {
     text += Concat("\nlines of the model that no seed reached: ",
@@ -264,7 +285,7 @@ std::string SweepExercise::WarningOfFailures() const {
 }
 
 std::string SweepExercise::Warning() const {
-  if (!options_.has_value() || !options_->has_faults || seeds_ < kMinSeedsToWarn) return "";
+  if (!options_.has_value() || !options_->has_faults || options_->has_trials || seeds_ < kMinSeedsToWarn) return "";
   if (std::string warning = WarningOfFailures(); !warning.empty()) return warning;
   if (waiting_seeds_ * 4 > seeds_) {
     return Concat("In ", Seeds(waiting_seeds_), ", faults stopped for over ", RoughTime(kLongWait),
@@ -308,6 +329,8 @@ Json SweepExercise::ToJson() const {
                          {"planned_outages", outages_.size() - TriedPairs()},
                          {"tried_pairs", TriedPairs()},
                          {"faults_left_out", Json::Array(left_out.begin(), left_out.end())},
+                         {"errors_without_faults", errors_.count == 0 ? Json() : gyre::ToJson(errors_)},
+                         {"masked", Json::Array(masked_.begin(), masked_.end())},
                          {"replaced_clients", ReplacedClients()},
                          {"warning", warning.empty() ? Json() : Json(warning)}});
 }

@@ -21,6 +21,10 @@ bool ReplacesClients(const RunConfig& config);
 // Empty for none.
 std::string ReplacedClientsText(uint64_t count);
 
+// "3 without any fault. The first: ...". Empty for none.
+std::string ErrorsText(const ErrorsSeen& errors);
+std::string MaskedFieldsText(const std::set<std::string>& fields);
+
 class SweepExercise {
  public:
   // Without the options of the sweep, there is no warning.
@@ -50,6 +54,7 @@ class SweepExercise {
     bool has_interval = false;
     bool allows_long_outages = false;
     bool replaces_clients = false;
+    bool has_trials = false;
     Duration planned_outage;
     std::vector<std::string> left_out;  // kinds of fault
     std::string command_with_all;
@@ -68,6 +73,9 @@ class SweepExercise {
   std::map<std::string, OutcomesSeen> outcomes_;
   std::map<std::string, bool> model_lines_;
   std::map<std::string, bool> outages_;
+  ErrorsSeen errors_;
+  uint64_t seed_of_error_ = 0;
+  std::set<std::string> masked_;
   uint64_t waiting_seeds_ = 0;  // in which the scheduler waited long
   std::optional<Options> options_;
 };

@@ -45,6 +45,7 @@
 #include "tools/run/service_setup.h"
 #include "tools/run/standard_faults.h"
 #include "workloads/registry.h"
+#include "workloads/serial/plan.h"
 
 namespace gyre {
 namespace {
@@ -299,6 +300,13 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   }
 }
 
+void NoteFaultsWithoutTrials(const std::vector<std::string>& named, const RunConfig& run, OtherWords* words) {
+  for (const std::string& name : run.nemesis.faults) {
+    if (run.has_trials && !CanInterrupt(name) && std::ranges::count(named, name) > 0)
+      words->notes.push_back(Concat("--nemesis ", name, " has no effect: the checker serial does not use it."));
+  }
+}
+
 // A timetable treats all services as one quorum, and with many kinds of faults it leaves the system no time to work.
 bool NeedsEpisodes(const RunConfig& run) {
   constexpr size_t kMostKindsInTimetable = 2;
@@ -327,7 +335,7 @@ void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& give
     if (!is_given("nemesis-interval") && asked.nemesis_schedule == kTimetable) run->nemesis.interval = Seconds(10);
     if (!is_given("recover-within")) run->recover_within = Duration();
   } else if (!asked.nemesis.faults.empty() || !asked.provenance.faults_file.empty()) {
-    if (!is_given("latency")) run->network.latency = Milliseconds(10);
+    if (!is_given("latency")) run->network.latency = Milliseconds(asked.has_trials ? 1 : 10);
     if (!is_given("latency-dist")) run->network.distribution = LatencyDistribution::kExponential;
   }
   // A setup may make hundreds of requests, and a sweep draws latencies of up to 50 ms.
@@ -443,6 +451,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (programs.ok() && !has_test) programs = ResolveClients(store, words, options);
   if (!programs.ok()) return programs;
   if (absl::Status status = ReadFaults(words, options); !status.ok()) return status;
+  NoteFaultsWithoutTrials(named_faults, run, words);
   RemoveIdleStandardFaults(named_faults, &run);
   SetDefaultsFor(run, words->given, &run);
   if (absl::Status status = CheckRun(run); !status.ok()) return status;

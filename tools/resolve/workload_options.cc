@@ -67,6 +67,7 @@ absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words,
   const WorkloadDescription& description = (*program)->description();
   run.asked = description.nodes;
   run.keeps_clients = description.keeps_clients;
+  run.has_trials = description.serial.has_value();
   for (const NodeConfig& each : run.nodes) {
     const bool is_last = each.service.has_value() && each.service->rank + 1 == options->service.size();
     if (is_last && description.nodes.empty()) run.asked.push_back(each.name);
@@ -75,7 +76,8 @@ absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words,
     absl::Status status = CheckIsNode("The workload's nodes", name, ServerNames(run.nodes));
     if (!status.ok()) return status;
   }
-  if (!description.has_model && !description.checks && !description.checks_final && description.checker.empty()) {
+  if (!description.has_model && !description.checks && !description.checks_final && description.checker.empty() &&
+      !run.has_trials) {
     words->notes.emplace_back(
         "The workload has no model, check or checker. A run fails only by a crash, an assertion or a failed recovery.");
   } else if (!description.final_ops.empty() && !description.checks_final && !description.checks &&

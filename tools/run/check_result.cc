@@ -65,6 +65,9 @@ Verdict StatsOf(const RunConfig& config, const SimulationResult& simulation, con
       has_failed ? std::set<std::string_view>() : OperationsWithoutExcuse(history);
   std::erase_if(stats.anomalies, [&](const Anomaly& each) {
     const std::string& f = each.witness.Find("f")->AsString();
+    // A trial compares refusals too, and may never reach the state that an operation needs.
+    const auto is_refused = [&](const Op& op) { return op.type == OpType::kFail && op.f.text() == f; };
+    if (config.has_trials && std::ranges::any_of(history.ops(), is_refused)) return true;
     if (has_program && each.witness.Find("count")->AsInt() < kManyAttempts && !strict.contains(f)) return true;
     const auto is_saved = [&](const Op& op) { return !op.recovery && op.f.text() == f; };
     if (std::ranges::none_of(history.ops(), is_saved)) return true;
@@ -229,6 +232,7 @@ void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
   results.Set("findings", Json::Array());
   if (!simulation.end_facts.is_null()) results.Set("end", simulation.end_facts);
   if (!simulation.coverage.assertions.empty()) results.Set("assertions", AssertionsOf(simulation));
+  if (simulation.coverage.errors.count > 0) results.Set("errors_without_faults", ToJson(simulation.coverage.errors));
   if (!result->extra_members.is_null()) results.Set("extra-members", result->extra_members);
   results.Set("valid?", ToJson(result->valid));
 }

@@ -291,6 +291,7 @@ struct RunConfig {
   ProgramOptions program;          // of each node that has none of its own
   std::vector<std::string> asked;  // the nodes that a workload program names for its clients; empty: all
   bool keeps_clients = false;      // the workload program's clients live through unknown outcomes
+  bool has_trials = false;         // its checker is `serial`, whose trials inject the faults
   std::vector<std::string> files;  // absolute paths; each node that is not a container gets a copy
   std::string directory;           // of `--files .`: those nodes start there; empty: in an empty directory
   std::string project;             // the root of the user's checkout (sim/base/project.h); empty: the run has none

@@ -14,6 +14,7 @@
 #include "tools/run/standard_faults.h"
 #include "tools/run/start_crash.h"
 #include "workloads/registry.h"
+#include "workloads/serial/plan.h"
 
 namespace gyre {
 namespace {
@@ -157,12 +158,21 @@ absl::Status CheckIsNode(std::string_view option, const std::string& name, const
                                            "'; its nodes are ", absl::StrJoin(nodes, ", "), "."));
 }
 
+static absl::Status CheckTrials(const RunConfig& run) {
+  if (!run.has_trials) return absl::OkStatus();
+  if (run.concurrency < 2) return absl::InvalidArgumentError("The checker serial needs a --concurrency of 2 or more.");
+  const bool has_own_faults = !run.faults.empty() || !run.faults_by_hand.empty();
+  if (!has_own_faults && std::ranges::all_of(run.nemesis.faults, CanInterrupt)) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      "The checker serial aims its own faults. Choose their kinds with --nemesis, and omit --faults.");
+}
+
 absl::Status CheckRun(const RunConfig& run) {
   if (std::ranges::count(run.nemesis.faults, kStandardFaults) + std::ranges::count(run.nemesis.faults, kNoFaults) > 0) {
     return absl::InvalidArgumentError("A stored run must list its kinds of faults, without \"standard\" or \"none\".");
   }
   for (const auto check : {CheckWorkload, CheckPrograms, CheckWords, CheckNodes, CheckClients, CheckTimes,
-                           CheckSchedule, CheckStartCrash}) {
+                           CheckSchedule, CheckStartCrash, CheckTrials}) {
     if (absl::Status status = check(run); !status.ok()) return status;
   }
   const auto created = std::ranges::count_if(run.nodes, [](const NodeConfig& node) { return node.traits.is_created; });

@@ -20,7 +20,7 @@ bool IsAmong(const std::vector<std::string>& names, std::string_view name) {
 }
 
 bool UsesEpisodes(const RunConfig& config) {
-  return config.nemesis_schedule != kTimetable && !config.nemesis.faults.empty();
+  return (config.nemesis_schedule != kTimetable || config.has_trials) && !config.nemesis.faults.empty();
 }
 
 std::vector<Fault> TimetableOf(const RunConfig& config) {
@@ -78,7 +78,7 @@ std::vector<NodeNameList> GroupsOf(const RunConfig& config, const std::map<std::
   std::erase_if(inner, [&](const NodeNameList& group) {
     return group.size() == 1 && IsEntryPoint(config, *FindNode(config.nodes, group[0]));
   });
-  return names_nodes || inner.empty() ? groups : inner;
+  return names_nodes || config.has_trials || inner.empty() ? groups : inner;
 }
 
 }  // namespace
@@ -139,7 +139,7 @@ bool PacesAllClients(const RunConfig& config) {
 void ScheduleFaults(RunConfig* config) {
   config->time_limit = LoadTimeOf(*config);
   config->pace_changes.clear();
-  config->awaits_episodes = UsesEpisodes(*config);
+  config->awaits_episodes = UsesEpisodes(*config) && !config->has_trials;
   config->faults = Merged(UsesEpisodes(*config) ? std::vector<Fault>() : TimetableOf(*config), config->faults_by_hand);
 }
 
@@ -152,6 +152,16 @@ std::vector<std::string> TargetsOfFault(const RunConfig& config, const std::stri
     }
   }
   return targets;
+}
+
+std::vector<std::pair<std::string, std::string>> TrialFaultsOf(const RunConfig& config) {
+  std::vector<std::pair<std::string, std::string>> faults;
+  for (const std::string& kind : config.has_trials ? config.nemesis.faults : std::vector<std::string>()) {
+    // The last service is usually the application.
+    std::vector<std::string> nodes = TargetsOfFault(config, kind);
+    for (size_t i = nodes.size(); i-- > 0;) faults.emplace_back(kind, nodes[i]);
+  }
+  return faults;
 }
 
 std::vector<std::string> ScheduledFaultNames(const RunConfig& config) {

@@ -38,6 +38,9 @@ std::vector<std::string> ScheduledFaultNames(const RunConfig& config);
 
 // The nodes at which the schedule may aim that nemesis.
 std::vector<std::string> TargetsOfFault(const RunConfig& config, const std::string& nemesis);
+// The kinds and nodes with which the trials of the serial checker interrupt operations.
+std::vector<std::pair<std::string, std::string>> TrialFaultsOf(const RunConfig& config);
+
 // nullopt unless config.awaits_episodes.
 std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config);
 

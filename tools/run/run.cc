@@ -21,6 +21,7 @@
 #include "tools/run/crash.h"
 #include "tools/run/delay_tape.h"
 #include "tools/run/docker_run.h"
+#include "tools/run/error_watch.h"
 #include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/pack_root.h"
@@ -205,6 +206,9 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
     options.command = path.substr(path.rfind('/') + 1);
   }
   if (config.script.has_value()) options.script = &*config.script;
+  options.trial_faults = TrialFaultsOf(config);
+  options.has_crash_points = DiskUseOf(config).changes;
+  options.converge_within = config.converge_within;
   options.repeats_command = config.repeats_client;
   options.parity_maelstrom = config.parity == "maelstrom";
   return options;
@@ -375,6 +379,12 @@ absl::Status CheckLoad(const RunConfig& config, bool has_workload) {
   return ParseAvailability(config.availability).status();
 }
 
+Workload ConfiguredFor(const RunConfig& config, Workload workload) {
+  if (config.rpc_timeout > Duration()) workload.client.rpc_timeout = config.rpc_timeout;
+  workload.setup = SetupWithContainers(config, SetupWithServers(config, std::move(workload.setup)));
+  return workload;
+}
+
 // `docker` is nullptr for a run without a Docker engine.
 absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const RunSurroundings& surroundings,
                                 DockerRun* docker = nullptr) {
@@ -414,12 +424,11 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
       program == nullptr ? row->make(options) : program->MakeWorkload(options, &decisions, surroundings.records_script);
   RunScript script(&config, &surroundings);
   if (absl::Status status = script.Check(workload); !status.ok()) return status;
-  if (config.rpc_timeout > Duration()) workload.client.rpc_timeout = config.rpc_timeout;
-  workload.setup = SetupWithContainers(config, SetupWithServers(config, std::move(workload.setup)));
   const std::shared_ptr<const ReplyCensus> census = workload.census;
   SimulationHooks hooks =
       HooksOf(config, docker == nullptr ? config.nodes : docker->nodes(), surroundings, files, decisions, scope);
   if (program != nullptr) program->WatchLog(&hooks);
+  ErrorWatch errors(&hooks);
   if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until(host.host()); };
   host.AddHooks(&hooks);
   deck.AddHooks(&hooks);
@@ -428,10 +437,11 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   if (docker != nullptr) docker->AddTo(&host.host(), &files, &hooks);
   if (docker != nullptr) docker->AddTo(&settings, &*nodes);
   absl::StatusOr<SimulationResult> simulation =
-      Simulate(settings, *nodes, script.LoadOf(options, std::move(workload)), hooks);
+      Simulate(settings, *nodes, script.LoadOf(options, ConfiguredFor(config, std::move(workload))), hooks);
   if (!simulation.ok()) return simulation.status();
   if (host.only_compares()) return absl::NotFoundError("the run ended during its start");
 
+  simulation->coverage.errors = errors.Report(config, simulation->history);
   RunResult result = ResultOf(config, *std::move(simulation), census.get(), tests);
   result.files = files.Close();
   result.code_events = std::move(*code_events);

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_join.h"
 #include "checkers/commands.h"
+#include "checkers/serial/trial.h"
 #include "sim/base/concat.h"
 #include "tools/run/containers.h"
 #include "tools/run/fault_schedule.h"
@@ -43,7 +44,8 @@ std::vector<CommandSeen> OperationsSeen(const RunConfig& config, const History& 
   if (!HasNode(config, &NodeTraits::defines_operations)) return {};
   std::map<std::string_view, bool> has_succeeded;
   for (const Op& op : history.ops()) {
-    if (op.process != kNemesis && !op.recovery) has_succeeded[op.f.text()] |= op.type == OpType::kOk;
+    if (op.process != kNemesis && !op.recovery && !IsTrialMarker(op.f.text()))
+      has_succeeded[op.f.text()] |= op.type == OpType::kOk;
   }
   std::vector<CommandSeen> operations;
   operations.reserve(has_succeeded.size());
@@ -56,7 +58,7 @@ std::vector<OutcomesSeen> OutcomesOf(const RunConfig& config, const SimulationRe
   const bool has_commands = config.workload == kCommandsWorkload;
   std::map<std::string, OutcomesSeen> seen;
   for (const Op& op : simulation.history.ops()) {
-    if (op.process == kNemesis || op.type == OpType::kInvoke || op.recovery) continue;
+    if (op.process == kNemesis || op.type == OpType::kInvoke || op.recovery || IsTrialMarker(op.f.text())) continue;
     const std::optional<CommandRun> run = has_commands ? ParseCommandRun(op) : std::nullopt;
     OutcomesSeen& outcomes = seen[std::string(run.has_value() ? run->command : op.f.text())];
     const bool is_ok = op.type == OpType::kOk && (!run.has_value() || run->status == 0);

@@ -31,9 +31,8 @@ SimulationLoad RunScript::LoadOf(const WorkloadOptions& options, Workload worklo
     played_ = {config_.script->main, config_.time_limit};
     play_.feed = surroundings_.director == nullptr ? &played_ : &surroundings_.director->feed();
   }
-  SimulationLoad load = MakeLoad(options, std::move(workload), config_.script.has_value() ? &play_ : nullptr);
-  if (scripting_ != Workload::Scripting::kNever) load.generator = Recording(std::move(load.generator), &recorded_);
-  return load;
+  return MakeLoad(options, std::move(workload), config_.script.has_value() ? &play_ : nullptr,
+                  scripting_ == Workload::Scripting::kNever ? nullptr : &recorded_);
 }
 
 void RunScript::Report(ProgramRun* program, RunResult* result) {

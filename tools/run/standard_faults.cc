@@ -6,6 +6,7 @@
 #include "sim/faults/nemesis.h"
 #include "tools/run/containers.h"
 #include "tools/run/fault_schedule.h"
+#include "workloads/serial/plan.h"
 
 namespace gyre {
 
@@ -29,6 +30,8 @@ bool CanHangUp(const RunConfig& run) {
 
 void RemoveIdleStandardFaults(const std::vector<std::string>& named, RunConfig* run) {
   std::erase_if(run->nemesis.faults, [&](const std::string& name) {
+    if (run->has_trials && (!CanInterrupt(name) || (name == nemesis_name::kReset && !HasRealServers(*run))))
+      return true;
     if (std::ranges::count(named, name) > 0) return false;
     if (name == nemesis_name::kPartition) return StruckBy(name, *run).size() < 2;
     return name == nemesis_name::kHangUp && !CanHangUp(*run);

@@ -16,8 +16,8 @@ bool ShownAtEnd(const RunConfig& config, const RunResult& result) {
   return std::any_of(named.begin(), named.end(), [&](int64_t position) {
     const size_t at = static_cast<size_t>(position);
     if (at >= history.size() || history[at].type != OpType::kInvoke) return false;
-    // An operation of a script may wait for its client until after the time limit.
-    if (config.script.has_value()) return history[at].final || history[at].recovery;
+    // An operation of a script may wait for its client until after the time limit. Trials have no time limit.
+    if (config.script.has_value() || config.has_trials) return history[at].final || history[at].recovery;
     return history[at].time >= result.simulation.main_start + config.time_limit;
   });
 }

@@ -69,8 +69,8 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunC
 }
 
 Workload ProgramRun::MakeWorkload(const WorkloadOptions& options, Decisions* decisions, bool records_script) {
-  return MakeProgramWorkload({program_, node_->name, decisions, &mistake_, records_script ? &derived_ : nullptr},
-                             options);
+  return MakeProgramWorkload(
+      {program_, node_->name, decisions, &mistake_, records_script ? &derived_ : nullptr, &tried_faults_}, options);
 }
 
 void ProgramRun::WatchLog(SimulationHooks* hooks) {
@@ -86,6 +86,8 @@ void ProgramRun::WatchLog(SimulationHooks* hooks) {
 
 absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
   mistake_.Update(CheckWorkloadNode(*simulation));
+  if (config_.has_trials != program_->description().serial.has_value())
+    mistake_.Update(absl::InvalidArgumentError("The workload's checker has changed since this run. Start a new run."));
   if (mistake_.ok() && config_.script.has_value() && program_->description().generates) {
     mistake_ = CheckStillGenerated(*program_, *config_.script, simulation->history);
   }
@@ -105,6 +107,11 @@ absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
   };
   absl::StatusOr<Verdict> verdict = CheckEarlyPhasesFirst(simulation->history, check);
   if (!verdict.ok()) return EscapedMistake(verdict.status());
+  simulation->coverage.outages.merge(tried_faults_);
+  const Json* part = verdict->details.Find("checker");
+  if (const Json* masked = (part == nullptr ? verdict->details : *part).Find("masked")) {
+    for (const Json& field : masked->AsArray()) simulation->coverage.masked.insert(field.AsString());
+  }
   if (!program_->description().has_model_lines) return verdict;
   const absl::StatusOr<Json> lines = program_->Ask(Json::ObjectOf({{"type", "model_lines"}}), "lines");
   if (!lines.ok()) return EscapedMistake(lines.status());

@@ -50,6 +50,7 @@ class ProgramRun {
   WorkloadProgram* const program_;
   absl::Status mistake_;
   std::vector<DerivedOp> derived_;
+  std::map<std::string, bool> tried_faults_;
   std::vector<std::string> logs_;  // the end of each configured node's log
 };
 

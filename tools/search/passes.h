@@ -47,6 +47,10 @@ void FindThresholds(Shrinker& shrinker);
 void RemoveNodes(Shrinker& shrinker);
 void RemoveClients(Shrinker& shrinker);
 
+// serial_passes.cc
+void KeepLastTrial(Shrinker& shrinker);
+void SimplifyTrial(Shrinker& shrinker);
+
 // argument_pass.cc
 void LowerArguments(Shrinker& shrinker);
 

@@ -37,8 +37,11 @@ auto RankOf(const RunConfig& config, const RunSize& size) {
 
 RunSize SizeOf(const RunConfig& config, const Trial& trial) {
   const auto count = [&](std::string_view kind) { return ItemsOf(config, trial, kind).size(); };
+  // A trial injects its own faults. The history has two entries for each beginning and each end.
+  const auto of_trials =
+      config.has_trials && trial.history ? std::ranges::count(trial.history->ops(), kNemesis, &Op::process) / 4 : 0;
   return {.operations = trial.summary.operations,
-          .faults = static_cast<size_t>(std::ranges::count_if(config.faults, IsBeginning)) +
+          .faults = static_cast<size_t>(std::ranges::count_if(config.faults, IsBeginning) + of_trials) +
                     (StartCrashOf(config).has_value() ? 1 : 0),
           .fault_acts = config.faults.size(),
           .nodes = ServerNames(config.nodes).size(),
@@ -133,7 +136,14 @@ void Shrinker::Shrink() {
   const Pass calm = {"calm network", CalmNetwork};
   const Pass no_pauses = {"no pauses", DropPauseSchedule};
   const Pass start_crash = {"start crash", DropStartCrash};
-  const bool has_steps = !HasNode(best_, &NodeTraits::is_standalone);
+  const bool is_command = HasNode(best_, &NodeTraits::is_standalone);
+  const bool has_steps = !is_command && !best_.has_trials;
+  if (best_.has_trials) {
+    const Pass last = {"last trial", KeepLastTrial};
+    once({last, start_crash, no_pauses, {"pinned pauses", PinBriefPauses}, last});
+    if (steps_.size() > 1) RunPass(steps);
+    once({{"gaps", CloseGaps}, {"trial", SimplifyTrial}, calm, {"brief pauses", RemoveBriefPauses}});
+  }
   if (has_steps) {
     // A long outage after the failure would make each candidate expensive.
     if (shows_in_main_phase() && best_.time_limit > shown() + Seconds(30)) RunPass({"time", ShortenTime});
@@ -161,7 +171,7 @@ void Shrinker::Shrink() {
           {"delays", RemoveDelays}});
     if (RankOf(best_, size_) < before) Repeat({steps, calm});
   }
-  if (!has_steps) once({{"properties", ResetProperties}});
+  if (is_command) once({{"properties", ResetProperties}});
   once({{"longest pause", TryLongestPauses}, {"pauses", RemovePauses}});
   const size_t machine = MachineOf(trial_).size();
   if (machine > 0) once({{"machine", ResetMachine}});

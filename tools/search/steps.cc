@@ -148,7 +148,7 @@ RunConfig WithSteps(RunConfig config, const Trial& trial, Steps steps) {
   }
   std::ranges::stable_sort(config.faults, {}, &Fault::at);
   if (config.script.has_value()) {
-    config.script->main = ScriptedOpsOf(steps, config.workload == kCommandsWorkload);
+    config.script->main = ScriptedOpsOf(steps, config.workload == kCommandsWorkload || config.has_trials);
     for (const ScriptedOp& op : config.script->main) operations.push_back({kOperationKind, DecisionKeyOf(op), 1, 0});
   }
   return WithOverrides(WithOverrides(std::move(config), kOperationKind, operations), kClientKind, clients);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/serial/trial.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/history/history_files.h"
@@ -99,6 +100,10 @@ absl::Status ParseDetails(const Json& json, const RunConfig& config, Trial* tria
     if (!history.ok()) return history.status();
     trial->history = std::make_shared<const History>(*std::move(history));
     operations = OperationsIn(*trial->history, CheckOptionsOf(config));
+    // The operations inside a trial of the serial checker have no decisions.
+    std::erase_if(operations, [&](const Operation& op) {
+      return config.has_trials && !BeginsTrial(op.f) && !(*trial->history)[op.invoke].final;
+    });
   }
   size_t next = 0;
   for (const Json& each : json.Find("decisions")->AsArray()) {

@@ -46,6 +46,15 @@ constexpr UsualChoice kUsual[] = {
 };
 
 
+// Trials set their own pace, and aim their own delays and faults.
+constexpr UsualChoice kOfTrials[] = {
+    {"concurrency", "2n", ""},
+    {"crash-at", "call", nemesis_name::kKill},
+    {"latency", "1", ""},
+    {"latency-dist", "exponential", ""},
+    {"thread-schedule", "brief brief -", ""},
+};
+
 // With a workload program, each hundred seeds begin small and grow, as in QuickCheck. Most bugs of an application need
 // few operations, and a small failing run is also cheap to shrink. A burst restarts a server dozens of times.
 constexpr uint64_t kSeedsPerGrowth = 100;
@@ -86,6 +95,8 @@ bool MayVary(std::string_view name, const RunConfig& config, const std::vector<s
 
 const char* ValuesOf(const UsualChoice& usual, const RunConfig& config) {
   const std::string_view name = usual.name;
+  // In a stack, most races are between statements, and need no thread pause.
+  if (config.has_trials) return name == "thread-schedule" && HasSeveralServices(config) ? "- - brief" : usual.values;
   if (name == "concurrency" && AskedNodes(config).size() == 1) return "4n 2n 4n";
   // A request makes many round trips inside a stack, so slow links only time it out.
   if (name == "latency" && HasSeveralServices(config)) return "1 1 2 5 20";
@@ -165,7 +176,7 @@ std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vecto
   std::vector<OptionChoice> choices;
   if (config.parity == "maelstrom") return choices;
   const std::vector<std::string>& faults = config.nemesis.faults;
-  for (const UsualChoice& usual : kUsual) {
+  for (const UsualChoice& usual : config.has_trials ? absl::MakeConstSpan(kOfTrials) : absl::MakeConstSpan(kUsual)) {
     const std::string fault = usual.fault;
     const bool matters = fault.empty() || (fault == "any" ? !faults.empty()
                                                           : std::count(faults.begin(), faults.end(), fault) > 0);

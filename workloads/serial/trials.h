@@ -1,0 +1,17 @@
+// The kinds of trial. Each function adds the tasks of the stage's current plan. One thread.
+#pragma once
+
+#include "workloads/serial/stage.h"
+
+namespace gyre {
+
+// Runs `a` and `b` in both orders, and then overlaps them in several ways.
+void StartRaceTrial(TrialStage* stage);
+
+// Runs the prefix with and without `a`, and then interrupts `a` at several points.
+void StartFaultTrial(TrialStage* stage);
+
+// The name of a fault in Coverage::outages.
+inline std::string NameOf(const TrialFault& fault) { return fault.node + " " + fault.kind; }
+
+}  // namespace gyre

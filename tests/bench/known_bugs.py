@@ -15,6 +15,10 @@ STACK = "--compose docker-compose.yaml"
 WEB = f"{STACK} --date now --client 'TRAFFIC_SECONDS=60 pytest -qx tests'"
 LEASES = "--node-count 3 --env BUG"
 FIXED_PACKAGES = {"bullmq-watchdog": "bullmq@5.7.14", "ioredis-resend": "ioredis@5.3.1"}
+# The examples of the serial checker, with the symptom of each value of BUG.
+SERIAL = {"shop": {"lost-update": "stock is", "duplicate": "sign-in", "double-return": "return and return", "early-job": "charges is 0|paid is|charges is 1 instead of 0",
+                   "no-transaction": "buy is neither", "double-charge": "charges is 2", "stale-connection": "fault.*(charges is 0|paid is false)"},
+          "gitea": {"stars": "stars_count", "uploads": "upload.* 500"}}
 # The keys of an example that were chosen for its bug.
 TUNED_KEYS = "nemesis|crash-at|fault-targets|latency|rate|time-limit|longest-outage"
 
@@ -64,11 +68,14 @@ BUGS = [
     *(Bug(f"planted/{bug}", WEB, cluster="web", planted=bug) for bug in ("no-reconnect", "no-requeue", "late-key", "stale-cache")),
     *(leases(f"planted/{bug}", bug) for bug in ("no-expiry", "stale-backup", "rollback")),
     *(sessions(f"planted/{bug}", bug) for bug in ("no-reopen", "wall-clock", "twice")),
-    *(example(file.parent.name) for file in sorted(ROOT.glob("workloads/examples/*/gyre.toml"))),
+    *(example(file.parent.name) for file in sorted(ROOT.glob("workloads/examples/*/gyre.toml")) if file.parent.name not in SERIAL),
+    *(Bug(f"serial/{bug}", "default", symptom, planted=bug, sources=f"workloads/examples/{name}")
+      for name, bugs in SERIAL.items() for bug, symptom in bugs.items()),
 ]
 CONTROLS = [
     Bug("fixed/web", WEB, cluster="web"),
     Bug("fixed/patroni", f"{STACK} -w ./rows.py", cluster="patroni"),
+    Bug("fixed/shop", "default", planted="none", sources="workloads/examples/shop"),
     leases("fixed/leases", ""),
     sessions("fixed/sessions", ""),
     *(example(name)._replace(name=f"fixed/{name}", package=package) for name, package in FIXED_PACKAGES.items()),

@@ -63,7 +63,7 @@ def run_trial(command: list[str], bug: Bug, project: Path, first: int) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("gyre", type=lambda path: os.path.abspath(str(path)))
-    parser.add_argument("names", nargs="*", help="rows, or the groups real, planted, example, fixed and rare (default: all but rare)")
+    parser.add_argument("names", nargs="*", help="rows, or the groups real, planted, example, serial, fixed and rare (default: all but rare)")
     parser.add_argument("--budget", default="60", metavar="SECONDS", help="for each trial, on one CPU (default: 60)")
     parser.add_argument("--first-seeds", default="1,1001,2001", help="one for each trial (default: 1,1001,2001)")
     parser.add_argument("--options", default="", help="more options for each sweep")

@@ -40,9 +40,10 @@ class Examples(runs.RunsTestCase):
             with self.subTest(example.name):
                 anomaly = self.enter(example)
                 has_library = any((example / name).exists() for name in ("node_modules", "lib", "node"))
-                if not (has_library or shutil.which({"valkey": "valkey-server"}.get(example.name, example.name))):
+                if not (has_library or shutil.which({"valkey": "valkey-server", "shop": "django-admin"}.get(example.name, example.name))):
                     self.skipTest(f"{example.name} is not installed")
-                done = self.gyre("sweep", "--shrink-budget", 0.1, "--json", status=1, timeout=900, env=dict(os.environ))
+                done = self.gyre("sweep", "--shrink-budget", 0.1, "--json", status=1, timeout=900,
+                                 env={**os.environ, **dict(re.findall(r"export (\w+)=(\S+)", self.read("README.md")))})
                 self.assertRegex(done.json()["seed_file"], f"^seeds/{anomaly}-")
 
 

@@ -135,8 +135,9 @@ void TrialMasks::AddDifferentFields(const KeyRun& a, const TrialCalls& of_a, con
 }
 
 Json TrialMasks::MappedCall(const TrialCall& call, const KeyRun& run, Replace replace) const {
-  if (call.outcome != OpType::kOk) return IsError(call) ? "<error>" : "<refused>";
-  return std::ranges::count(options_.ignore, call.f) > 0 ? "<ignored>" : Mapped(call.value, call.f, 0, run, replace);
+  if (IsError(call)) return "<error>";
+  if (std::ranges::count(options_.ignore, call.f) > 0) return "<ignored>";
+  return call.outcome == OpType::kOk ? Mapped(call.value, call.f, 0, run, replace) : "<refused>";
 }
 
 Json TrialMasks::Mapped(const Json& value, const std::string& field, uint64_t position, const KeyRun& run,

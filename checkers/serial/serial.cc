@@ -145,7 +145,9 @@ std::optional<Anomaly> TrialCheck::AnomalyOf(const KeyRun& run) {
   if (is_concurrent && has_error(&run) && std::ranges::none_of(serial_, has_error)) kind = "concurrent-error";
   Json::Array orders;
   for (auto order = nearest.rbegin(); order != nearest.rend(); ++order) orders.push_back(std::move(order->second));
-  return Report(kind, run, std::move(orders));
+  Anomaly anomaly = Report(kind, run, std::move(orders));
+  if (has_error(&run)) anomaly.witness.Set("error", std::ranges::find_if(run.steps, IsError)->value);
+  return anomaly;
 }
 
 // The first two serial runs precede any overlap. A later one may differ only because a race has damaged the system.

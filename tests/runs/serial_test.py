@@ -60,7 +60,7 @@ class Serial(runs.RunsTestCase):
 
     def test_an_error_that_no_serial_order_has(self):
         out = flat(self.generated(1, "error", status=1).out)
-        self.assertIn("concurrent-error", out)
+        self.assertRegex(out, r"concurrent-error: Concurrent op.*no serial order has: .*crash")
         self.assertRegex(out, r"\d+ operations? got an error without any fault. The first was op\d: ")
 
     def test_a_random_status_is_not_an_id(self):

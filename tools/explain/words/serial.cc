@@ -58,12 +58,8 @@ void AddNoSerialOrder(Facts& facts, AnomalyWords* words) {
 }
 
 void AddConcurrentError(Facts& facts, AnomalyWords* words) {
-  for (const uint32_t position : facts.Operations("ops")) {
-    if (facts.At(position).type != OpType::kInfo) continue;
-    words->what =
-        Marked("Concurrent ", TrialCallsText(facts, "ops", " and "),
-               " get an error that no serial order has: ", MarkWrong(facts.InWords(facts.At(position).error)), ".");
-  }
+  words->what = Marked("Concurrent ", TrialCallsText(facts, "ops", " and "), " get an error that no serial order has: ",
+                       MarkWrong(facts.InWords(facts.Get("error"))), ".");
   AddSerialOrders(facts, words);
 }
 

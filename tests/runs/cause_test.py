@@ -84,21 +84,6 @@ class Cause(runs.RunsTestCase):
         self.assertIn(why, unwrapped(self.gyre("explain", re.search(r" explain (\S+)\n", out)[1]).out))
 
     @runs.long
-    def test_it_compares_with_the_runs_that_a_sweep_has_counted(self) -> None:
-        self.gyre("sweep", *CACHE.split(), "--latency", "50", "--latency-dist", "exponential", "--fixed",
-                  "--seeds", "1-10", "--bin", runs.built("cpp-cached-kv"), "--", "--bug", "keeps-late-reads", status=1)
-        with open(self.path("store/latest/peers.json"), encoding="utf-8") as file:
-            self.assertEqual([run["seed"] for run in json.load(file)["runs"]], list(range(1, 9)))
-
-        def answer_and_runs() -> tuple[str, int]:
-            why, _, out = self.answer()
-            return why, int(re.search(r"\n(\d+) runs, ", out)[1])
-
-        why, with_counts = answer_and_runs()
-        self.write("store/latest/peers.json", "damaged")
-        self.assertEqual(answer_and_runs(), (why, with_counts + 7))  # all but its own seed
-
-    @runs.long
     def test_nothing_is_blamed_where_it_always_fails(self) -> None:
         self.gyre("test", "-w", "broadcast", "--bin", runs.built("cpp-broadcast-no-gossip"), "--node-count", "2", "--rate", "10",
                   "--time-limit", "2", "--seed", "1", status=1)

@@ -226,23 +226,6 @@ TEST_CASE("a node that is paused instead of killed misses the same messages, and
   CHECK(paused.overrides[0].kind == "loss");
 }
 
-TEST_CASE("a census tells the same as the run that it was taken of, and a damaged one nothing") {
-  const Trace trace = TraceOf("1 log n0 leads term 3; 5 log n1 leads term 3");
-  const Symptom symptom{{}, 1};
-  const RunFacts facts(trace, symptom);
-  Json json = ToJson({CensusOf(RunConfig(), RunSummary(), TraceFromJson(ToJson(trace)))});
-  const std::vector<Census> read = CensusesFromJson(ParseJson(json.Dump()).value());
-  REQUIRE(read.size() == 1);
-  const auto hits = [](const std::vector<Tally>& tallies) {
-    std::vector<uint64_t> all(tallies.size());
-    std::transform(tallies.begin(), tallies.end(), all.begin(), [](const Tally& tally) { return tally.hits; });
-    return all;
-  };
-  CHECK(hits(TalliesFor(facts, read[0])) == hits(TalliesFor(facts, facts)));
-  json.Set("runs", Json::Array{Json::ObjectOf({{"seed", "one"}})});
-  CHECK(CensusesFromJson(json).empty());
-}
-
 TEST_CASE("the turning point is a step from passing to failing") {
   const auto words = [](std::string_view fails) {
     std::vector<Peer> peers;

@@ -35,13 +35,6 @@ struct BisectOptions {
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
 };
 
-// Reads the censuses that a sweep has left in the directory of a stored run.
-std::vector<Census> SweptBeside(const std::string& directory) {
-  if (directory.empty()) return {};
-  const std::string text = ReadFile(Concat(directory, "/", kCensusFile)).value_or("");
-  return CensusesFromJson(ParseJson(text).value_or(Json()));
-}
-
 class BisectRun {
  public:
   BisectRun(const CommandLine<BisectOptions>& line, const Console& console) : line_(line), console_(console) {}
@@ -70,8 +63,7 @@ class BisectRun {
     bisector.after_faults = [&](const Change* needed) {
       PrintExperiments(bisector, config, needed, *recorded, &trials);
     };
-    const absl::Status status =
-        bisector.FindCause(same_rules ? &recorded->record.result : nullptr, SweptBeside(recorded->store));
+    const absl::Status status = bisector.FindCause(same_rules ? &recorded->record.result : nullptr);
     progress_.Clear();
     if (absl::IsAborted(status)) {
       console_.Complain(

@@ -35,7 +35,6 @@
 #include "tools/run/cores.h"
 #include "tools/run/saved_start.h"
 #include "tools/run/worker_pool.h"
-#include "tools/search/cause/census.h"
 #include "tools/search/sweep/bookmark.h"
 #include "tools/search/sweep/db.h"
 #include "tools/search/sweep/doublecheck.h"
@@ -236,9 +235,6 @@ class Sweep {
     options.write_valid = false;
     LineReport lines = lines_;
     options.surroundings.line_report = &lines;
-    const bool is_counted = storing_ && seed - options_.seeds->first < kCountedRuns;
-    TraceRecorder recorder(kMaxCountedEvents);
-    if (is_counted) RecordWith(&recorder, &options.surroundings);
     volatile int is_too_slow = 0;
     options.surroundings.interrupted = &is_too_slow;
     options.surroundings.progress = [&, start = Clock::now()](const Progress&) {
@@ -252,17 +248,12 @@ class Sweep {
     }
     const absl::StatusOr<Json> against = RunOld(run->record, core);
     if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
-    std::vector<Census> counted;
-    if (Trace trace = recorder.Take(); is_counted && trace.events_left_out == 0) {
-      counted.push_back(CensusOf(config, run->record.result, std::move(trace)));
-    }
     const bool has_passed = run->result.valid == Validity::kValid;
     return Json::ObjectOf(
                {{"status", static_cast<int>(run->status)},
                 {"against", *against},
                 {"start", StartAdvice::FactsOf(run->result)},
                 {"lines", NewLines(lines_, lines)},
-                {"counted", ToJson(counted)},
                 {"hint", has_passed ? "" : HintFor(run->record.config, run->result, options.surroundings.directory)},
                 {"result", ToJsonWithCoverage(run->record.result)},
                 {"difference", run->comparison.text},
@@ -339,7 +330,6 @@ class Sweep {
     outcome->summary = *std::move(summary);
     outcome->status = static_cast<ExitStatus>(json->Find("status")->AsInt());
     outcome->against = SeedEndFromJson(json->Find("against"));
-    for (Census& census : CensusesFromJson(*json->Find("counted"))) counted_.push_back(std::move(census));
     start_advice_.Add(*json->Find("start"));
     MergeLines(*json->Find("lines"), &lines_);
     Json read = *json->Find("read");
@@ -373,7 +363,6 @@ class Sweep {
     const absl::StatusOr<std::string> path = entry.Commit(outcome->seed);
     if (!path.ok()) return StopStoring(path.status());
     outcome->summary.store = *path;
-    stored_.push_back(*path);
     const std::pair rank(outcome->summary.valid != Validity::kInvalid, outcome->seed);
     if (!first_stored_.has_value() || rank < first_stored_->first) first_stored_ = {rank, *path};
     outcome->replay = HowToReplay(runs_.At(outcome->seed), outcome->summary);
@@ -457,13 +446,6 @@ class Sweep {
     console_.Print(Concat("\nExplain seed ", seed, ": ", ProgramName(), " explain", named, "\n"));
   }
 
-  // `gyre bisect` makes these runs itself where the file is missing, so a full disk needs no word here.
-  void ShareCounts() const {
-    if (counted_.size() < 2) return;
-    const std::string text = ToJson(counted_).Dump();
-    for (const std::string& run : stored_) WriteFileAtomically(Concat(run, "/", kCensusFile), text).IgnoreError();
-  }
-
   absl::Status WriteReports() {
     absl::Status status;
     if (!options_.report.junit.empty()) {
@@ -491,7 +473,6 @@ class Sweep {
 
   ExitStatus End(const absl::Status& failure) {
     pool_.KillAll();
-    ShareCounts();
     places_.clear();
     progress_.Clear();
     ExitStatus status = report_.status();
@@ -548,8 +529,6 @@ class Sweep {
   LineReport lines_{!options_.coverage.empty()};
   // The first failure: whether it is not invalid, its seed, and its directory.
   std::optional<std::pair<std::pair<bool, uint64_t>, std::string>> first_stored_;
-  std::vector<std::string> stored_;  // the directories of all failures
-  std::vector<Census> counted_;      // of the first seeds
   std::map<uint64_t, Place> places_;  // of the runs under way, by seed
   std::map<uint64_t, WorkerPool::Ended> ended_;  // by seed, as long as an earlier one still runs
   std::string hint_;  // of the first failure that has one

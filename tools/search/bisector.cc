@@ -104,7 +104,7 @@ std::optional<size_t> FirstVisible(const RunConfig& config, const History& histo
 Bisector::Bisector(RunConfig config, Trials* trials, FailureLocator locate)
     : config_(std::move(config)), time_limit_(config_.time_limit), trials_(trials), locate_(locate) {}
 
-absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<Census>& swept) {
+absl::Status Bisector::FindCause(const RunSummary* recorded) {
   absl::StatusOr<Trial> trial = trials_->Required(config_, locate_);
   if (!trial.ok()) return trial.status();
   trial_ = *std::move(trial);
@@ -119,7 +119,6 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
   FindNeededFaults(is_stack);
   if (cause_.flip.has_value()) return absl::OkStatus();
   FindWitnesses();
-  const std::string options = OptionsOf(config_);
   trials_->BeginPhase(0.25);
   const Instant given = trial_.first.shown;
   const bool is_late = given >= trial_.main_start + time_limit_;
@@ -132,10 +131,8 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
   }
   trials_->BeginPhase(1);
   Inquiry inquiry(config_, trial_, time_limit_, trials_);
-  // The counts of a program that has changed since say nothing.
-  const bool is_unchanged = recorded != nullptr && recorded->digest == digest_;
   std::vector<FaultNeed> faults = std::move(cause_.faults);
-  cause_ = inquiry.Find(is_unchanged ? swept : std::vector<Census>(), options);
+  cause_ = inquiry.Find();
   cause_.faults = std::move(faults);
   trials_->BeginPhase(1);
   // Faults end at the cut, so from there on the short run is not the given one.

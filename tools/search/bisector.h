@@ -9,7 +9,6 @@
 
 #include "absl/status/status.h"
 #include "tools/search/cause/cause.h"
-#include "tools/search/cause/census.h"
 #include "tools/search/changes.h"
 #include "tools/search/trials.h"
 
@@ -28,8 +27,7 @@ class Bisector {
 
   // An error when the run cannot be done, or does not fail. What is not known when time is over is left empty.
   // If it was `recorded` as a failure, it must fail as it did then: else the error is aborted.
-  // `swept`: other runs of the same program, which a sweep has counted.
-  absl::Status FindCause(const RunSummary* recorded = nullptr, const std::vector<Census>& swept = {});
+  absl::Status FindCause(const RunSummary* recorded = nullptr);
   // Searches for a flip, unless the cause has brought one. REQUIRES: FindCause has succeeded.
   void FindDecision();
 

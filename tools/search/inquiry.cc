@@ -114,7 +114,7 @@ class Flukes {
 
 }  // namespace
 
-Cause Inquiry::Find(const std::vector<Census>& swept, const std::string& options) {
+Cause Inquiry::Find() {
   Cause cause;
   cause.anomaly = trial_.summary.failure.anomaly;
   cause.subject = trial_.first.subject;
@@ -128,13 +128,9 @@ Cause Inquiry::Find(const std::vector<Census>& swept, const std::string& options
   const Instant calm = trace->main_start + config_.time_limit + Seconds(1);
   runs_left_ = RunsAllowed(*trace, trials_->minutes());
   const int64_t rounds = std::clamp(runs_left_ / 2 / kRunsARound, kFewestRounds, kMaxRounds);
-  auto known = static_cast<int64_t>(Adopt(facts, swept, options));
   // A handful of runs shows no contrast, and the experiments need the time more.
   if (trials_->runs_left() >= kMinToCompare) {
-    std::vector<Peer> wanted =
-        FirstPeers(std::min(trace->main_start, symptom.shown), std::min(symptom.shown, calm), rounds);
-    std::erase_if(wanted, [&](const Peer& peer) { return peer.group == Peer::Group::kOtherSeed && known-- > 0; });
-    Compare(facts, std::move(wanted));
+    Compare(facts, FirstPeers(std::min(trace->main_start, symptom.shown), std::min(symptom.shown, calm), rounds));
   }
   if (const std::optional<TurningPoint> turn = TurningPointOf(peers_)) Compare(facts, PeersWithin(*turn, rounds));
   cause.turning_point = TurningPointOf(peers_);
@@ -223,21 +219,6 @@ RunConfig Inquiry::ConfigOf(const Peer& peer, uint64_t number) const {
   if (!config.overrides.empty() || config.seeds_per_start > 1) config.start_seed = StartSeedOf(config_);
   if (peer.group == Peer::Group::kMild) MakeMild(number, &config);
   return config;
-}
-
-// Returns how many of them are other seeds like those that the inquiry would make.
-size_t Inquiry::Adopt(const RunFacts& facts, const std::vector<Census>& swept, const std::string& options) {
-  size_t alike = 0;
-  for (const Census& census : swept) {
-    const bool fails = MatchOf(census.failure, trial_.summary) == FailureMatch::kSame;
-    if (census.seed == config_.seed || fails == census.passes) continue;
-    // A shortened run has had less time for faults.
-    const bool is_alike = census.options == options && 2 * config_.time_limit.ns() >= whole_.ns();
-    peers_.push_back(
-        {is_alike ? Peer::Group::kOtherSeed : Peer::Group::kVaried, Instant(), fails, TalliesFor(facts, census)});
-    alike += is_alike ? 1 : 0;
-  }
-  return alike;
 }
 
 void Inquiry::Compare(const RunFacts& facts, std::vector<Peer> wanted) {

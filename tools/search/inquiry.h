@@ -20,9 +20,8 @@ class Inquiry {
   Inquiry(const RunConfig& config, const Trial& trial, Duration whole, Trials* trials)
       : config_(config), trial_(trial), whole_(whole), trials_(trials) {}
 
-  // Returns what is known when the search ends or runs out of time. `swept` has the runs that a sweep counted.
-  // `options` has the given run's options, in the form that a census uses.
-  Cause Find(const std::vector<Census>& swept, const std::string& options);
+  // Returns what is known when the search ends or runs out of time.
+  Cause Find();
   // The run with the remedy. REQUIRES: the cause has a blame.
   const RunConfig& passing() const { return *passing_; }
 
@@ -30,7 +29,6 @@ class Inquiry {
   std::optional<Trace> TraceOf(const RunConfig& config, RunSummary* summary = nullptr) const;
   Symptom SymptomIn(const Trace& trace) const;
   RunConfig ConfigOf(const Peer& peer, uint64_t number) const;
-  size_t Adopt(const RunFacts& facts, const std::vector<Census>& swept, const std::string& options);
   void Compare(const RunFacts& facts, std::vector<Peer> wanted);
   std::optional<Blame> Experiment(const RunFacts& facts, const Share& calm);
   bool StandsCrossCheck(const RunFacts& facts, const Suspect& suspect);

@@ -71,8 +71,6 @@ Standing StandingOf(const Trait& trait, size_t place, Instant first, const std::
   uint64_t failing_strangers = 0;  // other seeds with the trait
   uint64_t passing_siblings = 0;   // nearest runs without it
   for (const Peer& peer : peers) {
-    // The rate of injected faults depends on the options.
-    if (peer.group == Peer::Group::kVaried && sort == Pattern::Sort::kMishap) continue;
     const Tally& tally = peer.tallies[place];
     Count(tally.hits > 0, peer.fails ? &standing.failing : &standing.passing);
     if (peer.branch > first) continue;
@@ -245,17 +243,11 @@ void PutLastFirst(const Trace& trace, std::vector<Suspect>* suspects) {
 }  // namespace
 
 std::vector<Tally> TalliesFor(const RunFacts& failing, const RunFacts& other) {
-  Census census;
-  for (const auto& [id, trait] : other.traits()) census.tallies[id] = trait.tally;
-  return TalliesFor(failing, census);
-}
-
-std::vector<Tally> TalliesFor(const RunFacts& failing, const Census& other) {
   std::vector<Tally> tallies;
   for (const auto& [id, trait] : failing.traits()) {
     if (trait.tally.hits == 0) continue;
-    const auto found = other.tallies.find(id);
-    tallies.push_back(found == other.tallies.end() ? Tally() : found->second);
+    const auto found = other.traits().find(id);
+    tallies.push_back(found == other.traits().end() ? Tally() : found->second.tally);
   }
   return tallies;
 }

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "tools/search/cause/cause.h"
-#include "tools/search/cause/census.h"
 #include "tools/search/cause/facts.h"
 
 namespace gyre {
@@ -15,7 +14,6 @@ namespace gyre {
 struct Peer {
   enum class Group : uint8_t {
     kOtherSeed,
-    kVaried,   // another seed with other options, as chosen by a sweep
     kMild,     // another seed, with few faults and a reliable network
     kNearest,  // the failing run up to `branch`, and new random numbers from there on
   };
@@ -27,7 +25,6 @@ struct Peer {
 
 // The tallies of `other` for each trait that `failing` shows, in order.
 std::vector<Tally> TalliesFor(const RunFacts& failing, const RunFacts& other);
-std::vector<Tally> TalliesFor(const RunFacts& failing, const Census& other);
 
 // The step from passing to failing that fits the nearest runs best, if there is a clear one.
 std::optional<TurningPoint> TurningPointOf(const std::vector<Peer>& peers);

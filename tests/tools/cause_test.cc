@@ -114,24 +114,10 @@ TEST_CASE("facts of a run, in words") {
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 2 drop 1; "
        "502 send n0 c1 {'type':'error','code':0,'in_reply_to':1}",
        ""},
-      {"restarted", "0 start n0; 1 send n0 n1 {}; 2000 death n0; 2500 start n0; 2500 log n0 has 0 entries",
-       "@ended-started-again-later"},
-      {"restarted", "0 start n0; 1 death n0; 5 start n0", ""},  // it had nothing to forget
-      {"all-restarted", "0 start n0; 0 start n1; 1 send n1 n0 {}; 5 death n0; 5 death n1; 7 start n1; 9 start n0",
-       "@ended-together-started-again"},
       {"forgets", "0 start n0; 1 log n0 in term 8; 2 death n0; 3 start n0; 4 log n0 in term 2",
        "@after-restart-logged-term"},
       {"falls", "1 send n0 n1 {'type':'a','key':1,'v':5}; 2 send n0 n1 {'type':'a','key':2,'v':1}", ""},
       {"two-nodes", "1 log n0 leads term 3; 5 log n1 leads term 3", "@two-nodes-claimed-same"},
-      {"old-trigger", "1 send n2 n1 {'type':'vote','term':2}; 7 get 0; 7 log n1 leads term 3",
-       "@logged-leads-term-upon"},
-      {"clock-back", "1 fault {'f':'skew-clock','clocks':{'n1':{'jump':2000000000}}}; 5 fault {'f':'reset-clock'}",
-       "@clock-went-back"},
-      {"bad-disk",
-       "0 start n0; 1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 c1 {'type':'error'}; "
-       "2 find n0 {'what':'disk-error','error':'EIO','call':'fsync','file':'log'}; 5 send c1 n0 {'type':'put'}; "
-       "6 get 2; 6 send n0 c1 {'type':'ok'}; 7 death n0; 8 start n0; 9 log n0 up",
-       "@got-eio-fsync-log"},
   };
   for (const auto& row : kRows) {
     CAPTURE(std::string(row.script));

@@ -33,23 +33,6 @@ void ShortenFault(Shrinker& shrinker, FaultSize fault) {
 
 }  // namespace
 
-// A fault that lasts longer can make the next one unnecessary.
-void MergeFaults(Shrinker& shrinker) {
-  for (bool has_changed = true; has_changed && shrinker.steps().size() <= 2 * kFewItems;) {
-    const Steps& all = shrinker.steps();
-    std::vector<RunConfig> candidates;
-    for (auto fault = all.begin(); fault != all.end(); ++fault) {
-      const auto next = std::ranges::find_if(fault + 1, all.end(), &RunStep::is_fault);
-      if (!fault->is_fault() || next == all.end() || next->to <= fault->to || IsBeginning(fault->acts.back())) continue;
-      Steps merged = all;
-      merged[static_cast<size_t>(fault - all.begin())].acts.back().at = next->to;
-      merged.erase(merged.begin() + (next - all.begin()));
-      candidates.push_back(WithSteps(shrinker.best(), shrinker.trial(), std::move(merged)));
-    }
-    has_changed = shrinker.TryAll(candidates).has_value();
-  }
-}
-
 // Removes one of several beginnings that share an end, a repetition, cuts, or a crash point. With a crash point, a node
 // still responds for a while after its kill.
 void SimplifyFaults(Shrinker& shrinker) {

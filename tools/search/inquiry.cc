@@ -92,26 +92,6 @@ bool AnswersAsWell(const Trace& passing, const RunFacts& failing) {
   });
 }
 
-// The suspects whose remedies made the run pass, but that were still refuted.
-class Flukes {
- public:
-  // Counts another suspect whose remedy makes the run pass. Returns false if earlier flukes make that meaningless.
-  bool Admit(const Suspect& suspect, const Trace& trace) {
-    // If this many changes make the run pass by accident, the next one may pass all checks by accident too.
-    const bool is_noise = count_++ >= kMaxFlukes && suspect.is_plain();
-    if (!suspect.pattern->is_last_first) return !is_noise;
-    // The remedy of an earlier restart includes that of a later one, and only repeats its effect.
-    const Instant time = trace[suspect.fact.event].time;
-    if (time < last_restart_) return false;
-    last_restart_ = time;
-    return !is_noise;
-  }
-
- private:
-  size_t count_ = 0;
-  Instant last_restart_;
-};
-
 }  // namespace
 
 Cause Inquiry::Find() {
@@ -228,7 +208,7 @@ void Inquiry::Compare(const RunFacts& facts, std::vector<Peer> wanted) {
     const Symptom none{{}, kNoEvent, std::max(facts.symptom().shown, trace.main_start + longest)};
     Json::Array counts;
     for (const Tally& each : TalliesFor(facts, RunFacts(trace, none))) {
-      counts.insert(counts.end(), {each.tests, each.level, each.hits});
+      counts.insert(counts.end(), {each.tests, each.hits});
     }
     return Json(std::move(counts));
   };
@@ -240,8 +220,8 @@ void Inquiry::Compare(const RunFacts& facts, std::vector<Peer> wanted) {
     peer.fails = failure_.IsIn(run.trial.summary);
     if (!peer.fails && !failure_.IsAbsentFrom(run.trial.summary)) continue;
     const Json::Array& counts = run.trial.report.AsArray();
-    for (size_t i = 0; i < counts.size(); i += 3) {
-      peer.tallies.push_back({counts[i].AsUint(), counts[i + 1].AsUint(), counts[i + 2].AsUint()});
+    for (size_t i = 0; i < counts.size(); i += 2) {
+      peer.tallies.push_back({counts[i].AsUint(), counts[i + 1].AsUint()});
     }
     peers_.push_back(std::move(peer));
   }
@@ -274,7 +254,7 @@ std::optional<Blame> Inquiry::Experiment(const RunFacts& facts, const Share& cal
     }
   }
   size_t next = 0;
-  Flukes flukes;
+  size_t flukes = 0;
   for (size_t refuted = 0; refuted < kMaxRefuted && runs_left_ > 0;) {
     const std::optional<size_t> found =
         FirstToMend(absl::MakeConstSpan(experiments).subspan(next, static_cast<size_t>(runs_left_)));
@@ -282,7 +262,8 @@ std::optional<Blame> Inquiry::Experiment(const RunFacts& facts, const Share& cal
     next += *found;
     const Suspect* const suspect = of[next];
     trials_->BeginPhase(1);
-    if (!flukes.Admit(*suspect, facts.trace()) || !StandsCrossCheck(facts, *suspect)) {
+    // If this many changes make the run pass by accident, the next one may pass all checks by accident too.
+    if ((flukes++ >= kMaxFlukes && suspect->is_plain()) || !StandsCrossCheck(facts, *suspect)) {
       while (next < of.size() && of[next] == suspect) ++next;
       continue;
     }

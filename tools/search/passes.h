@@ -39,7 +39,6 @@ Duration HorizonOf(const Shrinker& shrinker);
 bool MayMoveSteps(const RunConfig& config);
 
 // fault_passes.cc
-void MergeFaults(Shrinker& shrinker);
 void SimplifyFaults(Shrinker& shrinker);
 void FindThresholds(Shrinker& shrinker);
 

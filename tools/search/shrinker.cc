@@ -165,7 +165,6 @@ void Shrinker::Shrink() {
     once({start_crash,
           no_pauses,
           {"brief pauses", RemoveBriefPauses},
-          {"merged faults", MergeFaults},
           {"nodes", RemoveNodes},
           {"decisions", RemoveDecisions},
           {"delays", RemoveDelays}});

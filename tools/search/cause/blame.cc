@@ -191,8 +191,6 @@ std::vector<Remedy> ControlsFor(const Suspect& suspect, const Remedy& remedy, co
 uint64_t ToleratedControls(const Suspect& suspect, uint64_t controls) {
   // Even in a fragile run, a trait that no passing run has is worth reporting.
   if (suspect.stands_out && suspect.passing.count == 0) return controls;
-  // The last restart before a fragile failure is tried first, and would usually be blamed.
-  if (suspect.pattern->is_last_first) return suspect.tells_apart ? controls / 4 : controls / 8;
   const bool is_in_failures = 5 * suspect.failing.count >= 4 * suspect.failing.of;
   switch (suspect.pattern->proof) {
     case Pattern::Proof::kDirect:

@@ -67,7 +67,6 @@ Standing StandingOf(const Trait& trait, size_t place, Instant first, const std::
   Share failing{1, 1};
   Share passing;
   Share mild;
-  Tally usual;
   uint64_t failing_strangers = 0;  // other seeds with the trait
   uint64_t passing_siblings = 0;   // nearest runs without it
   for (const Peer& peer : peers) {
@@ -83,7 +82,6 @@ Standing StandingOf(const Trait& trait, size_t place, Instant first, const std::
     if (peer.group == Peer::Group::kMild && sort == Pattern::Sort::kMishap) continue;
     Count(tally.hits > 0, &passing);
     if (peer.group == Peer::Group::kMild) Count(tally.hits > 0, &mild);
-    usual = {usual.tests + tally.tests, usual.level + tally.level, usual.hits + tally.hits};
   }
   // Without either of the two, the trait may be specific to this seed. Highly informative node behavior still counts.
   const bool is_telling = sort != Pattern::Sort::kMishap && trait.pattern->weight >= kTellingWeight;
@@ -91,10 +89,8 @@ Standing StandingOf(const Trait& trait, size_t place, Instant first, const std::
   const double normal = mild.of < kMinTested ? ChanceOf(passing) : std::min(ChanceOf(passing), ChanceOf(mild));
   // A cause is present in every failing run, so its absence from one counts double.
   standing.contrast = std::log2(ChanceOf(failing) * ChanceOf(failing) / std::sqrt(ChanceOf(passing) * normal));
-  const bool is_level = 2 * usual.level >= usual.tests;
   const bool is_rare = 4 * passing.count <= passing.of;
   const bool is_rule = sort == Pattern::Sort::kRepeat ? 10 * passing.count + kMinTested < passing.of
-                       : sort == Pattern::Sort::kLag  ? is_level && is_rare
                                                       : sort == Pattern::Sort::kMishap || is_telling || is_rare;
   standing.stands_out = is_rule && standing.contrast >= kMinContrast && standing.failing.count >= kMinFailing &&
                         5 * standing.failing.count >= 4 * standing.failing.of;
@@ -217,27 +213,10 @@ std::vector<Suspect> SuspectsOf(const Trait& trait, const Standing& standing, co
   ByScore(&own);
   if (!is_mishap && own.size() > kTriedOfConduct) own.resize(kTriedOfConduct);
   for (size_t rank = 0; rank < own.size(); ++rank) {
-    // Restarts are tried from the last one back, so none may drop out by its score.
-    const double lower = own[rank].score - 0.6 * std::log2(static_cast<double>(1 + rank));
-    own[rank].score = pattern.is_last_first ? kMinScore + 1 : lower;
+    own[rank].score -= 0.6 * std::log2(static_cast<double>(1 + rank));
   }
   std::erase_if(own, [](const Suspect& each) { return each.score < kMinScore; });
   return own;
-}
-
-// Reorders only the restarts, last first. A single node comes before the group that died with it.
-void PutLastFirst(const Trace& trace, std::vector<Suspect>* suspects) {
-  std::vector<Suspect> moved;
-  const auto moves = [](const Suspect& suspect) { return suspect.pattern->is_last_first; };
-  std::copy_if(suspects->begin(), suspects->end(), std::back_inserter(moved), moves);
-  std::stable_sort(moved.begin(), moved.end(), [&](const Suspect& a, const Suspect& b) {
-    return std::pair(trace[b.fact.event].time, a.fact.nodes.size()) <
-           std::pair(trace[a.fact.event].time, b.fact.nodes.size());
-  });
-  auto next = moved.begin();
-  for (Suspect& suspect : *suspects) {
-    if (moves(suspect)) suspect = *next++;
-  }
 }
 
 }  // namespace
@@ -288,7 +267,6 @@ std::vector<Suspect> Suspects(const RunFacts& failing, const std::vector<Peer>& 
     all.insert(all.end(), own.begin(), own.end());
   }
   ByScore(&all);
-  PutLastFirst(failing.trace(), &all);
   // Plain suspects are capped: among many, one would pass all checks by chance.
   std::map<const Pattern*, size_t> plain;
   std::erase_if(all, [&](const Suspect& each) { return each.is_plain() && ++plain[each.pattern] > kTriedOfPlain; });

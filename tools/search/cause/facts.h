@@ -30,7 +30,6 @@ struct Pattern {
     kMishap,   // injected by gyre, so an experiment can undo it
     kConduct,  // node behavior, notable only if it is rare in passing runs
     kRepeat,   // node behavior with so many guessed variants that passing runs must almost never show it
-    kLag,      // node behavior: a number falls behind another that it usually tracks
   };
   // The evidence needed to blame an injected event, in addition to a remedy that makes the run pass.
   enum class Proof : uint8_t {
@@ -49,7 +48,6 @@ struct Pattern {
   void (*remedy)(const Fact& fact, Remedies* remedies);
   void (*cross_check)(const Fact& fact, CrossCheck* check) = nullptr;
   Proof proof = Proof::kUsual;
-  bool is_last_first = false;  // an earlier instance changes everything after it, so blame the last necessary one
 };
 
 // The pattern defines what each event means.
@@ -65,7 +63,6 @@ struct Fact {
 // How often a run could have shown a trait, and how often it did.
 struct Tally {
   uint64_t tests = 0;
-  uint64_t level = 0;  // tests of a lag in which the two numbers were close
   uint64_t hits = 0;
 };
 

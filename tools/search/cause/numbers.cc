@@ -1,7 +1,7 @@
 // Facts about the numbers in messages and logs: a number falls below an earlier value, or a value that is normally sent
 // once is sent twice. Every such invariant is guessed for every number, and comparison with passing runs leaves the few
 // that the program intends. The idea is from Ernst and others, "Dynamically discovering likely program invariants"
-// (2001). It is limited here to numbers that move together, because the order of unrelated numbers is noise.
+// (2001).
 #include <algorithm>
 #include <cmath>
 #include <set>
@@ -16,9 +16,6 @@ namespace gyre {
 namespace {
 
 constexpr size_t kMaxSeries = 96;
-// Outputs that are rarer than this are compared with numbers of other names, too.
-constexpr uint32_t kRareOutputs = 150;
-constexpr int64_t kMinOfOtherName = 4;      // all small numbers are close to each other
 constexpr int64_t kMinRandom = 10'000'000;  // larger numbers are ids, hashes or times, and count nothing
 
 void Prevent(const Fact& fact, Remedies* remedies) {
@@ -38,8 +35,6 @@ void Prevent(const Fact& fact, Remedies* remedies) {
 // In all of them, event: an output; earlier: the one that it conflicts with.
 constexpr Pattern kFalls{"falls", Pattern::Sort::kConduct, 3.5, Prevent};    // below the same number of the same node
 constexpr Pattern kForgets{"forgets", Pattern::Sort::kConduct, 6, Prevent};  // the same, after a restart
-constexpr Pattern kBelowOwn{"below-own", Pattern::Sort::kLag, 3, Prevent};   // below another one of the same node
-constexpr Pattern kOldTrigger{"old-trigger", Pattern::Sort::kLag, 5.5, Prevent};  // earlier: the delivery it follows
 constexpr Pattern kTwoNodes{"two-nodes", Pattern::Sort::kRepeat, 3, Prevent};
 constexpr Pattern kTwoReceivers{"two-receivers", Pattern::Sort::kRepeat, 4, Prevent};
 
@@ -48,8 +43,6 @@ class NumberFinder {
   explicit NumberFinder(RunFacts* facts) : facts_(facts), trace_(facts->trace()), starts_(trace_.endpoints.size()) {
     for (EventId id = 0; id < facts->horizon(); ++id) {
       const TraceEvent& event = trace_[id];
-      has_packets_ = has_packets_ || event.kind == TraceEvent::Kind::kPacket;
-      if (event.is_output()) ++outputs_[OccasionOf(event)];
       if (event.root == id) {
         for (const NamedValue& field : event.said.fields) payload_.insert(field.name);
       }
@@ -68,10 +61,7 @@ class NumberFinder {
     for (const NamedValue* field : own) {
       // The length of a list shows how much there is to send, not the node's state.
       if (!field->value.is_int() || field->name[0] == '#') continue;
-      if (field->value.AsInt() < kMinRandom) {
-        CheckOrder(id, *field);
-        CheckTrigger(id, *field);
-      }
+      if (field->value.AsInt() < kMinRandom) CheckOrder(id, *field);
       CheckOnce(id, *field);
     }
     for (const NamedValue* field : own) {
@@ -99,11 +89,6 @@ class NumberFinder {
     return payload_.contains(last) || last == "msg_id" || last == "in_reply_to" || last == "code";
   }
 
-  uint64_t OccasionOf(const TraceEvent& event) const {
-    const bool reacts = event.is_sent() && event.trigger != kNoEvent;
-    return event.shape + (reacts ? 3 * trace_[event.trigger].shape : 0);
-  }
-
   // Numbers that come with a key, such as versions, are tracked per key.
   static uint64_t ScopeOf(const TraceEvent& event) {
     const NamedValue* key = event.said.Find("key");
@@ -126,60 +111,34 @@ class NumberFinder {
     return *trait;
   }
 
-  // Counts one test of "value is at least peak", and returns whether it fails.
-  static bool IsBelow(int64_t value, int64_t peak, Trait* trait) {
-    ++trait->tally.tests;
-    const auto top = static_cast<double>(peak);
-    if (std::abs(static_cast<double>(value) - top) <= std::max(1.0, top / 16)) ++trait->tally.level;
-    return value < peak;
-  }
-
   void CheckOrder(EventId id, const NamedValue& field) {
     const TraceEvent& event = trace_[id];
     // A response to an old request has old numbers.
     if (event.is_sent() && event.trigger != kNoEvent && trace_[event.trigger].is_overtaken) return;
     const NamedValue* asked = event.request == kNoEvent ? nullptr : trace_[event.request].said.Find(field.name);
     const bool is_echo = asked != nullptr && asked->value == field.value;
-    const uint64_t occasion = OccasionOf(event);
-    // Logs of real servers are full of ports and sizes that are equal by accident.
-    const bool is_rare =
-        outputs_[occasion] <= kRareOutputs && !has_packets_ && event.trigger != kNoEvent && event.request == kNoEvent;
     const Peaks& peaks = PeaksOf(ScopeOf(event), event.node);
     for (size_t i = 0; i < peaks.size(); ++i) {
       const NamedValue& other = *series_[i].field;
-      const bool is_namesake = other.id == field.id;
-      if (peaks[i].value < (is_namesake ? 1 : kMinOfOtherName)) continue;
-      if (!is_namesake && (!is_rare || other.name[0] == '#')) continue;
-      const bool is_same = is_namesake && trace_[peaks[i].event].shape == event.shape;
+      if (other.id != field.id || peaks[i].value < 1 || trace_[peaks[i].event].shape != event.shape) continue;
       const bool is_forgotten = peaks[i].event < starts_[event.node];
-      const Pattern& pattern = !is_same ? kBelowOwn : is_forgotten ? kForgets : kFalls;
+      const Pattern& pattern = is_forgotten ? kForgets : kFalls;
       // A number that also decreases without a restart is not lost state.
-      if (is_same && is_forgotten && Cached(kFalls, event.shape, field.id, series_[i].id).tally.hits > 0) continue;
+      if (is_forgotten && Cached(kFalls, event.shape, field.id, series_[i].id).tally.hits > 0) continue;
       // Runs without a restart show that the number does not fall, too.
-      if (is_same && !is_forgotten) ++Cached(kForgets, event.shape, field.id, series_[i].id).tally.tests;
+      if (!is_forgotten) ++Cached(kForgets, event.shape, field.id, series_[i].id).tally.tests;
       // Answers to different nodes count different things.
-      if (is_same && event.request != kNoEvent && trace_[peaks[i].event].peer != event.peer) continue;
+      if (event.request != kNoEvent && trace_[peaks[i].event].peer != event.peer) continue;
       if (is_echo && !is_forgotten) continue;  // the number comes from the requester
-      Trait& trait = Cached(pattern, is_same ? event.shape : occasion, field.id, series_[i].id);
-      if (!IsBelow(field.value.AsInt(), peaks[i].value, &trait)) continue;
+      Trait& trait = Cached(pattern, event.shape, field.id, series_[i].id);
+      ++trait.tally.tests;
+      if (field.value.AsInt() >= peaks[i].value) continue;
       // Concurrent operations each have their own numbers, and so does a retried message.
       if (&pattern == &kFalls && (event.root != kNoEvent || event.repeats != kNoEvent)) {
         ++trait.tally.hits;
       } else {
         facts_->Note(trait, {.event = id, .earlier = peaks[i].event, .fields = {field.name, other.name}});
       }
-    }
-  }
-
-  void CheckTrigger(EventId id, const NamedValue& field) {
-    const TraceEvent& event = trace_[id];
-    if (event.trigger == kNoEvent) return;
-    const TraceEvent& read = trace_[trace_[event.trigger].send];
-    const NamedValue* told = read.said.Find(field.name);
-    if (told == nullptr || !told->value.is_int()) return;
-    Trait& trait = Cached(kOldTrigger, event.shape, field.id, read.shape);
-    if (IsBelow(told->value.AsInt(), field.value.AsInt(), &trait)) {
-      facts_->Note(trait, {.event = id, .earlier = event.trigger, .fields = {field.name}});
     }
   }
 
@@ -212,10 +171,8 @@ class NumberFinder {
   RunFacts* const facts_;
   const Trace& trace_;
   std::vector<EventId> starts_;  // the last one of each node
-  bool has_packets_ = false;
   std::set<std::string> payload_;  // names of the members of requests
   std::vector<Series> series_;
-  absl::flat_hash_map<uint64_t, uint32_t> outputs_;                     // count by occasion
   absl::flat_hash_map<std::pair<uint64_t, uint32_t>, Peaks> peaks_;     // by scope and node
   absl::flat_hash_map<std::pair<uint64_t, uint32_t>, EventId> firsts_;  // by what was said, and node
   absl::flat_hash_map<std::tuple<const Pattern*, uint64_t, uint64_t, uint64_t>, Trait*> traits_;

@@ -255,13 +255,6 @@ void Remedies::Paused(EventId death, std::optional<uint32_t> node) {
   all_.push_back(std::move(remedy));
 }
 
-void Remedies::NoMoreDeaths(EventId death) {
-  const EventId fault = FaultOfDeath(trace_, death);
-  if (!PlaceInPlan(fault).has_value()) return;
-  std::vector<Fault> faults = WithoutDeaths(fault, std::nullopt);
-  if (faults.size() + 1 < config_.faults.size()) all_.push_back({"no-more", fault, {}, std::move(faults)});
-}
-
 Json DetailsOf(const TraceEvent& event) {
   if (event.kind != TraceEvent::Kind::kFault && event.kind != TraceEvent::Kind::kFinding) return {};
   return ParseJson(event.kind == TraceEvent::Kind::kFault ? event.text : event.facts).value_or(Json());

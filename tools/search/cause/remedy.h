@@ -68,8 +68,6 @@ class Remedies {
   void Later(EventId fault);
   // From `death` on, that node or every node is paused instead of killed.
   void Paused(EventId death, std::optional<uint32_t> node);
-  // From `death` on, no fault kills a node.
-  void NoMoreDeaths(EventId death);
 
   const Trace& trace() const { return trace_; }
   const std::vector<Remedy>& all() const { return all_; }

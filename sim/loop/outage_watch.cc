@@ -6,6 +6,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/digest.h"
+#include "sim/base/plain_words.h"
 #include "sim/faults/active_faults.h"
 
 namespace gyre {
@@ -16,15 +18,6 @@ constexpr size_t kMaxLineKinds = 100'000;
 // Fewer failures in a row may all come from the clients of the node that is down.
 constexpr uint64_t kFailuresOfStall = 8;
 constexpr size_t kEvidenceBytes = 70;
-
-// Covers only plain words. Numbers, ids and paths differ between lines of one kind, and between checkouts.
-uint64_t HashOfWords(absl::string_view line) {
-  Key key("line");
-  for (const absl::string_view word : absl::StrSplit(line, absl::ByAnyChar(" \t\",:"), absl::SkipEmpty())) {
-    if (std::ranges::all_of(word, [](char c) { return absl::ascii_isalpha(c); })) key.Add(ToStd(word));
-  }
-  return key.hash();
-}
 
 // The position of a phrase with which a server announces that it has become the leader, or npos.
 size_t FindClaim(absl::string_view line) {
@@ -99,7 +92,7 @@ bool OutageWatch::OnLog(uint32_t node, std::string_view text, Instant now) {
   bool has_rare_line = false;
   for (const absl::string_view line : absl::StrSplit(ToAbsl(text), '\n', absl::SkipEmpty())) {
     if (line_kinds_.size() >= kMaxLineKinds) break;
-    const auto [kind, is_new] = line_kinds_.try_emplace(HashOfWords(line));
+    const auto [kind, is_new] = line_kinds_.try_emplace(Hash64(PlainWordsOf(ToStd(line))));
     if (is_new) kind->second.claims_leadership = FindClaim(line) != std::string::npos;
     if (is_in_main_phase_ && ++kind->second.count <= kRareLineCount) has_rare_line = true;
     const size_t claim = kind->second.claims_leadership ? FindClaim(line) : std::string::npos;

@@ -10,6 +10,7 @@
 #include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/time_words.h"
 
 namespace gyre::debug {
 namespace {
@@ -24,8 +25,6 @@ monitor processes             list the processes of all nodes
 monitor node NODE [PROCESS]   show another node, or a process by id or name
 monitor stacks                the stacks of all threads, with Python and JavaScript frames
 )";
-
-std::string Seconds(int64_t time) { return absl::StrFormat("%.6f s", static_cast<double>(time) / 1e9); }
 
 std::string FileNameOf(const std::string& program) { return program.substr(program.rfind('/') + 1); }
 
@@ -51,7 +50,7 @@ absl::StatusOr<MonitorResult> Monitor::Execute(const std::string& command, const
 
 absl::StatusOr<MonitorResult> Monitor::GoTo(const Place& place, const std::string& text) {
   if (const absl::Status status = timeline_.GoTo(place.position); !status.ok()) return status;
-  return MonitorResult{Concat("Stopped at ", Seconds(place.time), ", ", EscapeForTerminal(text), ".\n"), place.thread};
+  return MonitorResult{Concat("Stopped at ", ReportTime(place.time), ", ", EscapeForTerminal(text), ".\n"), place.thread};
 }
 
 absl::StatusOr<MonitorResult> Monitor::GoToFailure() {
@@ -71,7 +70,7 @@ absl::StatusOr<MonitorResult> Monitor::GoToTime(const std::vector<std::string>& 
   const std::string& name = words[2].empty() ? names[current.node] : words[2];
   const Place own = map_.PlaceAt(time, static_cast<uint32_t>(std::ranges::find(names, name) - names.begin()));
   if (!own.exists()) {
-    return absl::NotFoundError(Concat("No node named ", EscapeForTerminal(name), " has run by ", Seconds(time), "."));
+    return absl::NotFoundError(Concat("No node named ", EscapeForTerminal(name), " has run by ", ReportTime(time), "."));
   }
   const Position before = timeline_.stop().position;
   if (const absl::Status status = timeline_.GoTo(map_.PlaceAt(time, std::nullopt).position); !status.ok())
@@ -127,7 +126,7 @@ absl::StatusOr<MonitorResult> Monitor::Select(const std::string& node, const std
     if (!found.has_value() || thread.id == preferred) found = thread.id;
   }
   if (found.has_value()) return MonitorResult{When(*found), found};
-  return absl::NotFoundError(Concat(EscapeForTerminal(node), " has no such process at ", Seconds(timeline_.stop().time),
+  return absl::NotFoundError(Concat(EscapeForTerminal(node), " has no such process at ", ReportTime(timeline_.stop().time),
                                     ". See monitor processes."));
 }
 
@@ -140,9 +139,9 @@ std::string Monitor::Describe(const Delivery& delivery) const {
 
 std::string Monitor::When(const ThreadId& thread) {
   const Stop& stop = timeline_.stop();
-  std::string text = Concat(Seconds(stop.time), ", in ", EscapeForTerminal(map_.index.endpoints[thread.node]), ".");
+  std::string text = Concat(ReportTime(stop.time), ", in ", EscapeForTerminal(map_.index.endpoints[thread.node]), ".");
   const std::vector<const Delivery*> last = map_.LastDeliveries(thread.node, stop.position.segment);
-  text += last.empty() ? "\n" : Concat(" Last received, at ", Seconds(last[0]->time), ":\n");
+  text += last.empty() ? "\n" : Concat(" Last received, at ", ReportTime(last[0]->time), ":\n");
   for (const Delivery* delivery : last) text += Describe(*delivery);
   return text;
 }

@@ -11,23 +11,13 @@
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
+#include "sim/base/plain_words.h"
 #include "tools/trace/log_line.h"
 
 namespace gyre {
 namespace {
 
-constexpr size_t kShapeBytes = 48;
-
-// A line without its words that have digits, and only its beginning: "leader of term 32" is like "leader of term 7".
-std::string ShapeOfLine(std::string_view text) {
-  std::string shape;
-  for (const absl::string_view word : absl::StrSplit(ToAbsl(text.substr(0, 4 * kShapeBytes)), ' ')) {
-    const bool has_digit = std::any_of(word.begin(), word.end(), [](char c) { return c >= '0' && c <= '9'; });
-    absl::StrAppend(&shape, has_digit ? "#" : word, " ");
-    if (shape.size() > kShapeBytes) break;
-  }
-  return shape;
-}
+constexpr size_t kWordsOfKind = 8;
 
 struct Written {
   int64_t time = 0;
@@ -82,7 +72,7 @@ std::vector<LogLine> ReadNodeLogs(const std::string& directory, const std::vecto
   for (LogLine& line : lines) {
     const std::string text = AsText(line);
     line.is_known = !MeaningOfLogLine(text).empty();
-    shapes.push_back(Hash64(ShapeOfLine(text)));
+    shapes.push_back(Hash64(PlainWordsOf(text, kWordsOfKind)));
     ++alike[shapes.back()];
   }
   for (size_t i = 0; i < lines.size(); ++i) lines[i].alike = alike[shapes[i]];

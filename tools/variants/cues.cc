@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/plain_words.h"
 #include "tools/search/changes.h"
 
 namespace gyre {
@@ -17,18 +18,6 @@ namespace {
 constexpr size_t kMaxWords = 8;
 constexpr size_t kMaxRoleCues = 8;
 constexpr size_t kMaxAimedMessages = 32;  // more than these are noise that the shrinker could not remove
-
-// Numbers, ids and paths differ between runs.
-std::string PlainWordsOf(absl::string_view line) {
-  std::string words;
-  size_t count = 0;
-  for (const absl::string_view word : absl::StrSplit(line, absl::ByAnyChar(" \t\",:;"), absl::SkipEmpty())) {
-    if (!std::ranges::all_of(word, absl::ascii_isalpha)) continue;
-    words += Concat(words.empty() ? "" : " ", ToStd(word));
-    if (++count == kMaxWords) break;
-  }
-  return words;
-}
 
 }  // namespace
 
@@ -53,7 +42,7 @@ void NodeWatch::Listen(const RunConfig* config, const std::vector<Duration>* ste
   surroundings->logged = [this, config](size_t node, Instant time, std::string_view bytes) {
     if (node >= config->nodes.size()) return;
     for (const absl::string_view line : absl::StrSplit(ToAbsl(bytes), '\n')) {
-      std::string words = PlainWordsOf(line);
+      std::string words = PlainWordsOf(ToStd(line), kMaxWords);
       if (!words.empty()) {
         on_event({time - main_start_.value_or(time), config->nodes[node].name, Cue::Kind::kLogs, std::move(words)});
       }

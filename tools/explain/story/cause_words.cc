@@ -123,15 +123,11 @@ constexpr CauseSentence kRemedySentences[] = {
     {"without", "Without the {x.fault} at {x.time}"},
 };
 
-std::string SecondsOf(Instant time, int decimals) {
-  return absl::StrFormat("%.*f s", decimals, static_cast<double>(time.ns()) / 1e9);
-}
-
 // Milliseconds, unless two of the instants would then look the same.
 int DecimalsFor(const std::vector<Instant>& instants) {
   for (const Instant one : instants) {
     for (const Instant other : instants) {
-      if (one != other && SecondsOf(one, 3) == SecondsOf(other, 3)) return 6;
+      if (one != other && RoundedTime(one.ns()) == RoundedTime(other.ns())) return 6;
     }
   }
   return 3;
@@ -268,7 +264,7 @@ class BlameWriter {
 
   std::string Tell(Instant time) {
     told_.push_back(time);
-    return SecondsOf(time, decimals_);
+    return RoundedTime(time.ns(), decimals_);
   }
 
   const Blame& blame_;
@@ -278,7 +274,7 @@ class BlameWriter {
 
 std::string ShareInWords(const Share& share) { return Concat(share.count, " of ", share.of); }
 
-std::string CutShort(const Cause& cause) { return Concat("stopped at ", SecondsOf(*cause.cut_short, 3)); }
+std::string CutShort(const Cause& cause) { return Concat("stopped at ", RoundedTime(cause.cut_short->ns())); }
 
 // Correct programs go through these patterns all the time. They mostly trigger a bug that is somewhere else.
 bool IsWeak(const Blame& blame) {
@@ -350,8 +346,8 @@ CauseWords InWords(const Cause& cause) {
   }
   if (const std::optional<TurningPoint>& turn = cause.turning_point) {
     const int decimals = DecimalsFor({turn->from, turn->to});
-    const std::string from = SecondsOf(turn->from, decimals);
-    const std::string to = SecondsOf(turn->to, decimals);
+    const std::string from = RoundedTime(turn->from.ns(), decimals);
+    const std::string to = RoundedTime(turn->to.ns(), decimals);
     return {"When", Concat("No root cause found, but the failure was decided between ", from, " and ", to, "."),
             Concat(ShareInWords(turn->fail_before), " reruns that diverge before this window fail. ",
                    ShareInWords(turn->fail_after), " reruns that diverge after it fail."),
@@ -382,7 +378,7 @@ std::string NeededFaultsInWords(const Cause& cause) {
   text += needed == 1 ? " The run passes without this one:\n\n" : " The run passes without any one of these:\n\n";
   for (const FaultNeed& need : cause.faults) {
     if (need.without != FaultNeed::kPasses) continue;
-    text += Concat("    ", SecondsOf(need.at, 3), "  ", EscapeForTerminal(need.fault), "\n");
+    text += Concat("    ", RoundedTime(need.at.ns()), "  ", EscapeForTerminal(need.fault), "\n");
   }
   return text + "\n";
 }

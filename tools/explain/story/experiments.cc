@@ -47,8 +47,6 @@ absl::StatusOr<Experiments> ReadExperiments(const std::string& directory) {
   return read;
 }
 
-std::string RoundedTime(int64_t ns) { return absl::StrFormat("%.3f s", static_cast<double>(ns) / 1e9); }
-
 std::string InWords(const FailureWindow& window) {
   const auto bound = [](const char* side, const std::optional<ProgramEvent>& event) {
     if (!event.has_value()) return std::string();

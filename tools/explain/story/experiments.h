@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/base/time.h"
+#include "tools/base/time_words.h"
 #include "tools/explain/story/report_event.h"
 
 namespace gyre {
@@ -42,7 +43,5 @@ absl::StatusOr<Experiments> ReadExperiments(const std::string& directory);
 
 std::string InWords(const FailureWindow& window);
 
-// "4.689 s"
-std::string RoundedTime(int64_t ns);
 
 }  // namespace gyre

@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "sim/base/concat.h"
+#include "sim/base/plain_words.h"
 #include "sim/clients/recovery.h"
 #include "tools/explain/story/report_events.h"
 #include "tools/trace/tokens.h"
@@ -34,7 +35,7 @@ void AddWarnings(Instant from, Instant to, const Evidence& evidence, Story* stor
   const std::vector<LogLine>& log = evidence.log();
   for (uint32_t i = 0; i < std::min<size_t>(log.size(), story->first_dying_line) && log[i].time <= to; ++i) {
     if (IsContinuation(log[i]) || !IsWarning(log[i].text)) continue;
-    if (!shapes.insert(ShapeOfText(AsText(log[i]))).second || log[i].time < from) continue;
+    if (!shapes.insert(PlainWordsOf(AsText(log[i]))).second || log[i].time < from) continue;
     story->context.emplace_back(LogEvent(i, evidence)).relevance = relevance::kWarning;
     if (++count == kMaxWarnings) return;
   }
@@ -57,7 +58,7 @@ void AddLastEvents(Instant from, Instant end, const Evidence& evidence, Story* s
   for (uint32_t i = 0; i < evidence.log().size(); ++i) {
     const LogLine& line = evidence.log()[i];
     if (line.time < from || line.time >= end || IsContinuation(line)) continue;
-    if (shapes.insert(Concat(line.node, ShapeOfText(AsText(line)))).second) lines[line.node].push_back(i);
+    if (shapes.insert(Concat(line.node, PlainWordsOf(AsText(line)))).second) lines[line.node].push_back(i);
   }
   for (const auto& [node, own] : lines) {
     for (size_t i = own.size() - std::min(own.size(), kEventsOfNode); i < own.size(); ++i) {

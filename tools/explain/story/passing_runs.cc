@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "sim/base/concat.h"
+#include "sim/base/plain_words.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/report_events.h"
@@ -45,7 +46,7 @@ EventShapes ShapesOf(const Evidence& run, Instant from, Instant to) {
   for (uint32_t i = 0; i < run.log().size(); ++i) {
     const LogLine& line = run.log()[i];
     if (!is_within(line.time.ns()) || absl::ascii_isblank(static_cast<unsigned char>(line.text[0]))) continue;
-    shapes.try_emplace(Concat(line.node, " ", ShapeOfText(AsText(line))), ShapedEvent{line.time.ns(), Kind::kLog, i});
+    shapes.try_emplace(Concat(line.node, " ", PlainWordsOf(AsText(line))), ShapedEvent{line.time.ns(), Kind::kLog, i});
   }
   for (uint32_t i = 0; i < run.calls().calls.size(); ++i) {
     const ServiceCall& call = run.calls().calls[i];
@@ -73,7 +74,7 @@ std::vector<std::pair<std::string, ShapedEvent>> ShapesOnlyIn(const EventShapes&
   for (const auto& [shape, event] : ours) {
     if (theirs.contains(shape)) continue;
     const bool is_log = event.kind == ReportEvent::Kind::kLog;
-    if (is_log && ShapeOfText(run.log()[event.number].text).empty()) continue;
+    if (is_log && PlainWordsOf(run.log()[event.number].text).empty()) continue;
     if (!is_log || !run.RepeatsMessage(run.log()[event.number])) only.emplace_back(shape, event);
   }
   std::ranges::sort(

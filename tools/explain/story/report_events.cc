@@ -189,8 +189,6 @@ ReportEvent CallEvent(uint32_t number, const Evidence& evidence) {
           .connection = has_connection ? (packet.connection.incarnation << 24) + packet.connection.count : 0};
 }
 
-std::string ReportTime(int64_t ns) { return absl::StrFormat("%.6f s", static_cast<double>(ns) / 1e9); }
-
 std::string DeliveryNote(const Trace& trace, uint32_t number, const ValueTrail& trail) {
   std::vector<std::string> notes;
   for (const auto& [verb, other] : {std::pair("arrives before", MessageOvertakenBy(trace, number)),

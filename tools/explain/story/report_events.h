@@ -20,8 +20,6 @@ ReportEvent MessageEvent(uint32_t number, const Story& story, const Evidence& ev
 std::vector<ReportEvent> ReportEventsOf(const Story& story, const Evidence& evidence);
 Json ToJson(const ReportEvent& event);
 
-// "0.130515 s"
-std::string ReportTime(int64_t ns);
 // Says if the message was reordered or duplicated. Otherwise returns "".
 std::string DeliveryNote(const Trace& trace, uint32_t number, const ValueTrail& trail);
 

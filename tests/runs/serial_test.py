@@ -93,7 +93,7 @@ class Serial(runs.RunsTestCase):
         (name,) = os.listdir(self.path("seeds"))
         self.assertEqual([op["f"] for op in json.loads(self.read(f"seeds/{name}"))["config"]["operations"]], ["serial/race"])
         self.write("counter.py", COUNTER.replace("        if f !=", '        redis("PING")\n        if f !='), 0o755)
-        self.gyre("replay", "seeds", status=1)
+        self.assertIn("invalid (no-serial-order)", self.gyre("replay", "seeds", status=4).out)
         self.write("counter.py", COUNTER.replace('redis("SET", key, str(coins + 1))', 'coins = int(redis("INCR", key)[1:])'), 0o755)
         self.gyre("replay", "seeds", "--nearby", 2, status=0)
 

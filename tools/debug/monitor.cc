@@ -50,7 +50,8 @@ absl::StatusOr<MonitorResult> Monitor::Execute(const std::string& command, const
 
 absl::StatusOr<MonitorResult> Monitor::GoTo(const Place& place, const std::string& text) {
   if (const absl::Status status = timeline_.GoTo(place.position); !status.ok()) return status;
-  return MonitorResult{Concat("Stopped at ", ReportTime(place.time), ", ", EscapeForTerminal(text), ".\n"), place.thread};
+  return MonitorResult{Concat("Stopped at ", ReportTime(place.time), ", ", EscapeForTerminal(text), ".\n"),
+                       place.thread};
 }
 
 absl::StatusOr<MonitorResult> Monitor::GoToFailure() {
@@ -70,7 +71,8 @@ absl::StatusOr<MonitorResult> Monitor::GoToTime(const std::vector<std::string>& 
   const std::string& name = words[2].empty() ? names[current.node] : words[2];
   const Place own = map_.PlaceAt(time, static_cast<uint32_t>(std::ranges::find(names, name) - names.begin()));
   if (!own.exists()) {
-    return absl::NotFoundError(Concat("No node named ", EscapeForTerminal(name), " has run by ", ReportTime(time), "."));
+    return absl::NotFoundError(
+        Concat("No node named ", EscapeForTerminal(name), " has run by ", ReportTime(time), "."));
   }
   const Position before = timeline_.stop().position;
   if (const absl::Status status = timeline_.GoTo(map_.PlaceAt(time, std::nullopt).position); !status.ok())
@@ -126,8 +128,8 @@ absl::StatusOr<MonitorResult> Monitor::Select(const std::string& node, const std
     if (!found.has_value() || thread.id == preferred) found = thread.id;
   }
   if (found.has_value()) return MonitorResult{When(*found), found};
-  return absl::NotFoundError(Concat(EscapeForTerminal(node), " has no such process at ", ReportTime(timeline_.stop().time),
-                                    ". See monitor processes."));
+  return absl::NotFoundError(Concat(EscapeForTerminal(node), " has no such process at ",
+                                    ReportTime(timeline_.stop().time), ". See monitor processes."));
 }
 
 std::string Monitor::Describe(const Delivery& delivery) const {

@@ -43,5 +43,4 @@ absl::StatusOr<Experiments> ReadExperiments(const std::string& directory);
 
 std::string InWords(const FailureWindow& window);
 
-
 }  // namespace gyre

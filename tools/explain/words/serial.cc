@@ -58,8 +58,8 @@ void AddNoSerialOrder(Facts& facts, AnomalyWords* words) {
 }
 
 void AddConcurrentError(Facts& facts, AnomalyWords* words) {
-  words->what = Marked("Concurrent ", TrialCallsText(facts, "ops", " and "), " get an error that no serial order has: ",
-                       MarkWrong(facts.InWords(facts.Get("error"))), ".");
+  words->what = Marked("Concurrent ", TrialCallsText(facts, "ops", " and "),
+                       " get an error that no serial order has: ", MarkWrong(facts.InWords(facts.Get("error"))), ".");
   AddSerialOrders(facts, words);
 }
 

@@ -170,7 +170,7 @@ class NumberFinder {
 
   RunFacts* const facts_;
   const Trace& trace_;
-  std::vector<EventId> starts_;  // the last one of each node
+  std::vector<EventId> starts_;    // the last one of each node
   std::set<std::string> payload_;  // names of the members of requests
   std::vector<Series> series_;
   absl::flat_hash_map<std::pair<uint64_t, uint32_t>, Peaks> peaks_;     // by scope and node

@@ -19,9 +19,8 @@ def sign_in(request, name):
 
 
 def product(request, sku):
-    if request.method == "PUT":
-        Product.objects.get_or_create(sku=sku, defaults={"stock": 1000})
-    return JsonResponse(model_to_dict(get_object_or_404(Product, sku=sku)))
+    item, _ = Product.objects.get_or_create(sku=sku, defaults={"stock": 1000})
+    return JsonResponse(model_to_dict(item))
 
 
 def buy(request, sku):

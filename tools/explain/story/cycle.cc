@@ -126,12 +126,15 @@ MarkedText HalfSeen(const Operation& reader, const Operation& writer, const Json
                 " after ", OwnedBy(writer, reader, seen), ".");
 }
 
-MarkedText Headline(const std::vector<Named>& txns, const Json::Array& steps) {
+MarkedText Headline(const std::vector<Named>& txns, Json::Array steps) {
+  const auto next = [&](size_t i) { return (i + 1) % txns.size(); };
   std::vector<size_t> missed;
   for (size_t i = 0; i < steps.size(); ++i) {
+    // No read can see a write that begins after it has completed.
+    const bool is_before = txns[i].operation.to < txns[next(i)].operation.from;
+    if (TypeOf(steps[i]) == "rw" && is_before) steps[i].Set("type", "realtime");
     if (TypeOf(steps[i]) == "rw") missed.push_back(i);
   }
-  const auto next = [&](size_t i) { return (i + 1) % txns.size(); };
   const auto told = [&](size_t i) { return PlacedStep(steps[i], txns[i].operation, txns[next(i)].operation); };
   if (missed.size() == 1 && txns.size() == 2) {
     const size_t at = missed[0];

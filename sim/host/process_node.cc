@@ -436,6 +436,7 @@ void ProcessNode::TakeFindings(StepResult* result) {
   if (node.stuck.has_value() && config_.interrupted != nullptr && *config_.interrupted != 0) {
     result->stuck = Json::ObjectOf({{"what", "still-running"}, {"thread", *node.stuck}});
   } else if (node.stuck.has_value()) {
+    RecordStuckThread(node);
     result->stuck = Json::ObjectOf({{"what", "stuck"},
                                     {"thread", *node.stuck},
                                     {"limit_ns", config_.step_wall_limit.ns()},

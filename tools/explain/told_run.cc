@@ -245,14 +245,15 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
     }
   }
   const RunSummary& summary = told->record.result;
-  if (stories.empty() && summary.valid != Validity::kValid) {
-    const Json* facts = results->Find("end");
-    const RunFinding end{Instant() + summary.virtual_time, "", summary.failure.anomaly,
-                         facts != nullptr ? *facts : Said(summary.text)};
-    stories.push_back(TellFinding(end, *told->evidence));
-  }
   std::stable_partition(stories.begin(), stories.end(),
                         [&](const Story& story) { return story.kind == summary.failure.anomaly; });
+  const Json* facts = results->Find("end");
+  const bool is_cut_off = summary.valid == Validity::kUnknown && summary.reason != ToString(EndReason::kCompleted);
+  if (is_cut_off || (stories.empty() && summary.valid != Validity::kValid)) {
+    const RunFinding end{Instant() + summary.virtual_time, "", is_cut_off ? summary.reason : summary.failure.anomaly,
+                         facts != nullptr ? *facts : Said(summary.text)};
+    stories.insert(stories.begin(), TellFinding(end, *told->evidence));
+  }
   absl::StatusOr<Cause> cause = ReadCause(directory, &told->record.config);
   if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
   if (cause.ok()) PutCauseFirst(*cause, told.get());

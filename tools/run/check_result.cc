@@ -208,7 +208,10 @@ void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
   Verdict verdict = JudgeRun(config, simulation, std::move(workload));
   const Validity of_nodes = ValidityOf(simulation);
   // A run that ended early has a partial history: the operations that checkers miss might have come later.
-  if (of_nodes == Validity::kUnknown) verdict.valid = Validity::kUnknown;
+  if (of_nodes == Validity::kUnknown) {
+    verdict.valid = Validity::kUnknown;
+    std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "availability"; });
+  }
   // A finding, or the checker of test commands, explains better why no operation succeeded.
   if (verdict.valid == Validity::kUnknown && (of_nodes == Validity::kInvalid || config.workload == kCommandsWorkload)) {
     std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "no-success"; });

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
@@ -13,6 +14,7 @@
 #include "sim/host/calls/signal.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/tracee/descriptors.h"
+#include "sim/host/tracee/place.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {
@@ -100,6 +102,21 @@ void RecordIfCrash(const NodeState& node, const Thread& thread, int signal) {
   if (std::ranges::count(*events, CodeEvent::Kind::kCrash, &CodeEvent::kind) >= kMaxRecordedCrashes) return;
   events->push_back(EventWithoutStack(CodeEvent::Kind::kCrash, node, thread, SignalName(signal)));
   events->back().frames = SourceFinder(node.config->sources, ProjectOf(*node.spec)).FramesOfCrash(thread);
+}
+
+void RecordStuckThread(const NodeState& node) {
+  constexpr int kMaxWaitMs = 1000;  // a thread in an uninterruptible system call does not stop
+  const auto stuck = std::ranges::find_if(node.threads, [&](const auto& thread) {
+    return thread->state != ThreadState::kDead && ThreadText(*thread) == *node.stuck;
+  });
+  if (node.config->code_events == nullptr || stuck == node.threads.end()) return;
+  const Thread& thread = **stuck;
+  for (int waited = 0; !Registers().Read(thread.tid); ++waited) {
+    if (waited == kMaxWaitMs || ptrace(PTRACE_INTERRUPT, thread.tid, nullptr, nullptr) != 0) return;
+    usleep(1000);
+  }
+  node.config->code_events->emplace_back(EventWithoutStack(CodeEvent::Kind::kEnd, node, thread, "")).frames =
+      SourceFinder(node.config->sources, ProjectOf(*node.spec)).FramesOfCrash(thread);
 }
 
 void CodeWatch::StartIfDue(NodeState& node) {

@@ -171,6 +171,9 @@ void AddStacks(const Evidence& evidence, Story* story) {
   const Instant end = story->moments.back().time;
   const std::vector<RecordedKill> kills = KillsIn(evidence.code());
   if (story->kind == kNoRecovery) story->stacks.push_back(BlockOfOutage(kills, end, evidence));
+  if (story->kind == "stuck" && !kills.empty()) {
+    story->stacks.push_back({"The stuck thread:", ThreadLines(kills.back().threads)});
+  }
   size_t shown = 0;
   for (auto kill = kills.rbegin(); kill != kills.rend() && shown < kShownKills; ++kill) {
     const CodeEvent& first = *kill->threads[0];

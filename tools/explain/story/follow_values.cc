@@ -229,12 +229,18 @@ class ValueFollower {
     for (const auto& [number, score] : messages_) ranked.emplace_back(-score, false, number);
     for (const auto& [number, score] : lines_) ranked.emplace_back(-score, true, number);
     std::sort(ranked.begin(), ranked.end());
-    for (size_t i = 0; i < ranked.size(); ++i) {
-      const auto& [rank, is_line, number] = ranked[i];
-      if (-rank >= (i < budget ? kMinTrailScore : kScoreForRequired))
-        (is_line ? trail_.lines : trail_.messages).push_back(number);
+    std::set<uint32_t> chosen;
+    for (const auto& [rank, is_line, number] : ranked) {
+      if (-rank < (chosen.size() + trail_.lines.size() < budget ? kMinTrailScore : kScoreForRequired)) break;
+      if (is_line) {
+        trail_.lines.push_back(number);
+        continue;
+      }
+      chosen.insert(number);
+      const TraceMessage& m = trace_.messages[number];
+      if (m.is_response && !m.is_packet && !trace_.IsClient(m.to)) chosen.insert(m.cause);
     }
-    std::sort(trail_.messages.begin(), trail_.messages.end());
+    trail_.messages.assign(chosen.begin(), chosen.end());
     std::sort(trail_.lines.begin(), trail_.lines.end());
   }
 

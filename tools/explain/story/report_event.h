@@ -27,6 +27,7 @@ struct ReportEvent {
   uint32_t novelty = 0;     // 0, or 1 plus the number of compared passing runs that never have such an event
   double relevance = 1;     // a short report keeps the events with the highest
   std::optional<uint32_t> operation = {};  // of an invocation or a completion: the position of the invocation
+  std::optional<std::pair<int64_t, std::string>> request = {};  // of a reply: the time and the body of its request
 };
 
 // In the order of ReportEvent::Kind.

@@ -1,6 +1,7 @@
 #include "tools/explain/story/report_events.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 #include <utility>
@@ -80,18 +81,37 @@ ReportEvent SpanEvent(const RequestTrace& request, const CallSpan& span, const S
   return event;
 }
 
+bool IsSameEvent(const ReportEvent& a, const ReportEvent& b) {
+  return a.time == b.time && a.text == b.text && a.body == b.body;
+}
+
 // An event that is there for several reasons is more relevant.
 void MergeEvents(const std::vector<ReportEvent>& more, std::vector<ReportEvent>* events) {
   for (const ReportEvent& event : more) {
-    const auto same = std::ranges::find_if(*events, [&](const ReportEvent& other) {
-      return other.time == event.time && other.text == event.text && other.body == event.body;
-    });
+    const auto same = std::ranges::find_if(*events, std::bind_front(IsSameEvent, event));
     if (same == events->end()) {
       events->push_back(event);
       continue;
     }
     same->novelty = std::max(same->novelty, event.novelty);
     same->relevance = std::max(same->relevance, event.relevance) + 1;
+  }
+}
+
+// A client's request is already shown as its operation.
+void AddRequestsOfReplies(const Story& story, const Evidence& evidence, std::vector<ReportEvent>* events) {
+  const Trace& trace = *evidence.trace();
+  for (size_t i = 0, count = events->size(); i < count; ++i) {
+    const ReportEvent event = (*events)[i];
+    for (size_t k = trace.FirstSent(event.time); k < trace.FirstSent(event.time + 1); ++k) {
+      const TraceMessage& m = trace.messages[k];
+      if (!m.is_response || m.is_packet || trace.IsClient(m.to) || event.kind != ReportEvent::Kind::kMessage) continue;
+      const ReportEvent reply = MessageEvent(static_cast<uint32_t>(k), story, evidence);
+      if (!IsSameEvent(reply, event)) continue;
+      const ReportEvent request = MessageEvent(m.cause, story, evidence);
+      (*events)[i].request = {request.time, request.body};
+      if (std::ranges::none_of(*events, std::bind_front(IsSameEvent, request))) events->push_back(request);
+    }
   }
 }
 
@@ -236,6 +256,7 @@ std::vector<ReportEvent> ReportEventsOf(const Story& story, const Evidence& evid
   for (const uint32_t i : trail.lines) events.push_back(LogEvent(i, evidence));
   MergeEvents(story.context, &events);
   MergeEvents(story.experiments.extra, &events);
+  if (evidence.trace() != nullptr) AddRequestsOfReplies(story, evidence, &events);
   AddFaultEvents(std::move(faults), story, evidence, &events);
   std::stable_sort(events.begin(), events.end(), [](const ReportEvent& a, const ReportEvent& b) {
     return std::pair(a.time, a.kind) < std::pair(b.time, b.kind);

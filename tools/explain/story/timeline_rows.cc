@@ -104,6 +104,7 @@ struct ShortRow {
   std::string shape;
   double relevance = 0;
   bool is_chosen = false;
+  ShortRow* request = nullptr;  // of a reply
 };
 
 ShortRow ShortRowOf(const ReportEvent& event, char mark, std::string_view value, size_t time_width) {
@@ -124,8 +125,14 @@ void ChooseRows(size_t max_lines, std::vector<ShortRow>* rows) {
   constexpr double kKeptOfSameStep = 0.7;
   std::set<std::string> sources;
   const auto cost = [&](const ShortRow& row) {
-    return LinesIn(row.text) + (sources.contains(row.source) ? 0 : LinesIn(row.source));
+    return LinesIn(row.text) + (sources.contains(row.source) ? 0 : LinesIn(row.source)) +
+           (row.request == nullptr || row.request->is_chosen ? 0 : LinesIn(row.request->text));
   };
+  for (ShortRow& row : *rows) {
+    for (ShortRow& other : *rows) {
+      if (row.event->request == std::pair(other.event->time, other.event->body)) row.request = &other;
+    }
+  }
   for (;;) {
     ShortRow* best = nullptr;
     for (ShortRow& row : *rows) {
@@ -134,6 +141,7 @@ void ChooseRows(size_t max_lines, std::vector<ShortRow>* rows) {
     if (best == nullptr) return;
     best->is_chosen = true;
     max_lines -= cost(*best);
+    if (best->request != nullptr) best->request->is_chosen = true;
     sources.insert(best->source);
     for (ShortRow& row : *rows) {
       const bool is_fault = row.event->kind == ReportEvent::Kind::kFault;

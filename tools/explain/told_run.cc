@@ -6,6 +6,7 @@
 #include <functional>
 #include <utility>
 
+#include "checkers/serial/trial.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/history/history_files.h"
@@ -14,6 +15,7 @@
 #include "tools/explain/story/damage.h"
 #include "tools/explain/story/fault_context.h"
 #include "tools/explain/story/fault_moments.h"
+#include "tools/explain/story/items.h"
 #include "tools/explain/story/request_story.h"
 #include "tools/explain/story/stack_story.h"
 #include "tools/explain/story/statements.h"
@@ -106,33 +108,15 @@ bool IsUsersOwn(const Story& story) {
   return story.kind == "assertion" || story.kind == "command-failed" || story.kind == "invariant-violated";
 }
 
-// A user's check or a crash names at most the operations that show the failure, and a model omits those that should
-// change nothing. In a small shrunk run, the other operations have caused the failure.
-void AddRemainingOperations(const Evidence& evidence, Story* story) {
-  constexpr size_t kMaxOperations = 8;
-  std::vector<Operation> operations = OperationsIn(evidence.history(), evidence.options());
-  std::erase_if(operations, [&](const Operation& each) { return evidence.history()[each.invoke].recovery; });
-  constexpr std::string_view kNameNoCause[] = {"exit", "invariant-violated", "signal", "unexpected-result"};
-  const bool is_race = story->cause.has_value() && story->cause->pauses.has_value() && operations.size() > 1;
-  const bool names_no_cause = is_race || std::ranges::count(kNameNoCause, story->kind) > 0;
-  const bool has_cause = story->cause.has_value() && story->cause->blame.has_value();
-  if (!names_no_cause || has_cause || story->moments.empty() || operations.size() > kMaxOperations) return;
-  const Instant end = story->moments.back().time;
-  for (const Operation& operation : operations) {
-    if (operation.from >= end || std::ranges::count(story->operations, operation.invoke) > 0) continue;
-    const Instant time = operation.end == OpType::kInfo || operation.to >= end ? operation.from : operation.to;
-    const auto place = std::ranges::upper_bound(story->moments, time, {}, &Moment::time);
-    story->moments.insert(place, {time, Moment::Kind::kOperation, evidence.Tell(operation)});
-  }
-}
-
-// The name of a file that lost writes often explains the failure. With many losses, none stands out.
+// The name of a file that lost writes often explains the failure, and so does a crash in the first start. With many
+// losses, none stands out.
 void AddLostWrites(const std::vector<RunFinding>& findings, Story* story) {
   constexpr size_t kMaxLosses = 2;
   if (story->moments.empty() || (story->cause.has_value() && story->cause->blame.has_value())) return;
   std::vector<Moment> losses;
   for (const RunFinding& finding : findings) {
-    if (finding.kind != "power" || finding.time > story->moments.back().time) continue;
+    if (finding.kind != "power" && finding.kind != "start-crash") continue;
+    if (finding.time > story->moments.back().time) continue;
     const std::string text = Concat(finding.node, " ", DeedInWords(finding));
     losses.push_back({finding.time, Moment::Kind::kFault, AsSentence(Shortened(EscapeForTerminal(text), 200))});
   }
@@ -185,13 +169,25 @@ absl::Status AddEvidence(const std::string& directory, const std::vector<RunFind
     if (!story.experiments.without.empty() && std::ranges::none_of(evidence.log(), &LogLine::is_known)) {
       std::erase_if(story.moments, [](const Moment& moment) { return moment.kind == Moment::Kind::kLog; });
     }
+    const RunConfig& config = told->record.config;
+    const bool has_items = is_first && IsReduced(config) && !HasNode(config, &NodeTraits::is_standalone);
+    const auto own_blocks = std::ssize(story.stacks);
+    // The story of a trial omits the serial runs.
+    if (has_items && !IsOfTrial(story.witness)) AddOperationItems(evidence, &story);
     AddRequests(evidence, &story);
-    if (IsReduced(told->record.config) && is_first) AddRemainingOperations(evidence, &story);
-    AddFaultMoments(evidence, is_shrunk && story.kind == told->record.result.failure.anomaly, &story);
+    if (has_items) {
+      const auto decisions = ParseOverrides(ReadFile(Concat(directory, "/", kDecisionsFile)).value_or(""));
+      if (decisions.ok()) AddDecisionItems(*decisions, evidence, &story);
+    }
+    // Stacks say more than these, and a short report keeps only the first blocks.
+    const std::vector<EvidenceBlock> long_lists(story.stacks.begin() + own_blocks, story.stacks.end());
+    story.stacks.resize(story.stacks.size() - long_lists.size());
+    AddFaultMoments(evidence, is_shrunk && (is_first || story.kind == told->record.result.failure.anomaly), &story);
     AddLostWrites(findings, &story);
     AddFaultContext(evidence, &story);
     AddStacks(evidence, &story);
     if (is_first) AddStatements(evidence, &story);
+    story.stacks.insert(story.stacks.end(), long_lists.begin(), long_lists.end());
     OrderAsAtServer(evidence, &story);
   }
   return absl::OkStatus();

@@ -143,6 +143,7 @@ void Shrinker::Shrink() {
     once({last, start_crash, no_pauses, {"pinned pauses", PinBriefPauses}, last});
     if (steps_.size() > 1) RunPass(steps);
     once({{"gaps", CloseGaps}, {"trial", SimplifyTrial}, calm, {"brief pauses", RemoveBriefPauses}});
+    has_minimal_faults = size_.faults <= 1;
   }
   if (has_steps) {
     // A long outage after the failure would make each candidate expensive.

@@ -110,14 +110,19 @@ void AddFaultMoments(const Evidence& evidence, bool is_shrunk, Story* story) {
     if (story->crossed.contains(i) && without != FaultNeed::kFails) crossed.push_back(&fault);
   }
   // A cause has its own moments.
-  if (story->cause.has_value() && story->cause->blame.has_value()) return;
+  if (!is_shrunk && story->cause.has_value() && story->cause->blame.has_value()) return;
   for (const size_t i : story->needed_faults) needed.push_back(&evidence.faults()[i]);
   if (count > 0 && !is_tested) {
     story->faults_note = NoteOnFaults(count, crossed.size() == 1, is_shrunk, evidence.config());
   }
   if (needed.empty() && crossed.size() == 1) needed = crossed;
-  if (needed.size() > kMaxFaultMoments) return;
-  for (const FaultSpan* fault : needed) story->moments.insert(story->moments.begin(), MomentOfFault(*fault));
+  if (needed.size() > kMaxFaultMoments && !is_shrunk) return;
+  for (const FaultSpan* fault : needed) {
+    const Moment moment = MomentOfFault(*fault);
+    std::erase_if(story->moments,
+                  [&](const Moment& each) { return each.time == moment.time && each.text == moment.text; });
+    story->moments.insert(story->moments.begin(), moment);
+  }
   std::ranges::stable_sort(story->moments, {}, &Moment::time);
 }
 

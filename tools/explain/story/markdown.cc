@@ -129,38 +129,19 @@ struct HeadLimits {
   size_t printed = SIZE_MAX;
   size_t blocks = SIZE_MAX;
   size_t block_lines = SIZE_MAX;
-  size_t moments = SIZE_MAX;
   size_t sentence_columns = SIZE_MAX;
 
   bool is_short() const { return printed != SIZE_MAX; }
 };
 
 // A short report uses the first of these that leaves enough lines for its timeline.
-constexpr HeadLimits kShortHeads[] = {{24, 3, 10, 16, 600}, {12, 2, 8, 10, 400}, {10, 1, 7, 6, 300},
-                                      {6, 1, 3, 4, 200},    {3, 1, 1, 2, 120}};
+constexpr HeadLimits kShortHeads[] = {
+    {24, 3, 10, 600}, {12, 2, 8, 400}, {10, 1, 7, 300}, {6, 1, 3, 200}, {3, 1, 1, 120}};
 constexpr size_t kScreenLines = 50;
 constexpr size_t kMinTimelineLines = 16;
 
 size_t PrintedLinesOf(const std::string& text) {
   return static_cast<size_t>(std::ranges::count(WrapProse(text, kTerminalColumns), '\n'));
-}
-
-std::string MomentsInMarkdown(const std::vector<Moment>& moments, const HeadLimits& limits) {
-  if (moments.size() < 2) return "";
-  std::vector<const Moment*> shown;
-  shown.reserve(moments.size());
-  for (const Moment& moment : moments) shown.push_back(&moment);
-  for (const auto kind : {Moment::Kind::kLog, Moment::Kind::kOperation, Moment::Kind::kFault, Moment::Kind::kCause}) {
-    for (size_t i = 0; i + 1 < shown.size() && shown.size() > limits.moments; ++i) {
-      if (shown[i]->kind == kind) shown.erase(shown.begin() + static_cast<std::ptrdiff_t>(i--));
-    }
-  }
-  std::string text;
-  for (const Moment* moment : shown) {
-    text += Concat(moment - moments.data() + 1, ". **", RoundedTime(moment->time.ns()), "**  ",
-                   EscapeForMarkdown(moment->text), "\n");
-  }
-  return text + "\n";
 }
 
 std::string BlocksInMarkdown(const std::vector<EvidenceBlock>& blocks, const HeadLimits& limits) {
@@ -198,7 +179,7 @@ std::string HeadOf(const Story& story, const Evidence& evidence, const HeadLimit
   }
   const RunConfig& config = evidence.config();
   text += Concat("Workload ", config.workload, ", ", Counted(ServerNames(config.nodes).size(), "node"), ", seed ",
-                 ToString(SeedOf(config)), ": ", story.kind, ".\n\n", MomentsInMarkdown(story.moments, limits));
+                 ToString(SeedOf(config)), ": ", story.kind, ".\n\n", MomentsInMarkdown(story));
   if (!story.faults_note.empty() && !limits.is_short()) text += Concat(story.faults_note, "\n\n");
   return text + BlocksInMarkdown(story.stacks, limits);
 }
@@ -267,6 +248,17 @@ std::string EscapeForMarkdown(std::string_view text) {
   std::string escaped;
   for (size_t i = 0; i < text.size(); ++i) escaped.append(IsMarkup(text, i) ? "\\" : "").push_back(text[i]);
   return escaped;
+}
+
+std::string MomentsInMarkdown(const Story& story) {
+  // The only moment of a finding repeats the headline.
+  if (story.moments.size() < (story.operations.empty() ? 2 : 1)) return "";
+  std::string text;
+  for (const Moment& moment : story.moments) {
+    text += Concat(&moment - story.moments.data() + 1, ". **", RoundedTime(moment.time.ns()), "**  ",
+                   EscapeForMarkdown(moment.text), "\n");
+  }
+  return text + "\n";
 }
 
 std::string ToMarkdown(const Story& story, const Evidence& evidence, const ReportRequest& request) {

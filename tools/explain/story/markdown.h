@@ -12,9 +12,12 @@ namespace gyre {
 // Puts a backslash before each character that would be markup. Others stay as they are, for a reader in a terminal.
 std::string EscapeForMarkdown(std::string_view text);
 
+// A numbered list, followed by an empty line.
+std::string MomentsInMarkdown(const Story& story);
+
 struct ReportRequest {
   enum class Length : uint8_t {
-    kOneScreen,  // at most 50 lines at 80 columns
+    kOneScreen,  // 50 lines at 80 columns, unless the moments need more
     kNormal,
     kFull,  // with whole requests and responses
   };

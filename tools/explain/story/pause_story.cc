@@ -13,6 +13,7 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/base/plural.h"
+#include "tools/explain/story/items.h"
 #include "tools/explain/story/machine_words.h"
 #include "tools/explain/story/race_table.h"
 #include "tools/explain/words/layout.h"
@@ -193,10 +194,13 @@ Moment MomentOf(const PauseRow& row, const std::string& directory) {
 void AddToClusterStory(const PauseCause& cause, Story* story) {
   story->why = Concat(PauseSentence(cause), story->why.empty() || !story->printed.empty() ? "" : " " + story->why);
   std::vector<Moment>& moments = story->moments;
-  const std::vector<const ThreadEvent*> pauses = PausesOf(cause).named;
-  for (size_t i = 0; i < std::min(pauses.size(), kMaxDetailedPauses) && !moments.empty(); ++i) {
+  std::vector<const ThreadEvent*> pauses;
+  for (const ThreadEvent& event : cause.events) {
+    if (event.is_pause()) pauses.push_back(&event);
+  }
+  for (size_t i = 0; i < std::min(pauses.size(), kMaxListedItems) && !moments.empty(); ++i) {
     for (const ThreadEvent* event : {pauses[i], RacingEvent(cause.events, *pauses[i])}) {
-      if (event == nullptr || (event != pauses[i] && event->is_pause())) continue;
+      if (event == nullptr || (event != pauses[i] && (event->is_pause() || i >= kMaxDetailedPauses))) continue;
       Moment moment = MomentOf({*event, {event->line.number}}, cause.directory);
       moment.kind = Moment::Kind::kCause;
       // A node's own clock runs a little ahead within a step, and the failure stays last.

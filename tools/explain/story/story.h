@@ -53,7 +53,7 @@ struct Story {
   std::string printed;   // the end of the failed command's or node's output, in lines; else empty
   std::string expected;  // "4": what the wrong operation should have shown; may be empty
   std::string why;       // a sentence or two more; empty: nothing is known
-  std::vector<Moment> moments;       // two to five, in order
+  std::vector<Moment> moments;       // in order; the failure is last
   std::vector<uint32_t> operations;  // that prove it, by the positions of their invocations
   std::vector<std::string> names;    // of these, where the story has any but their clients: as many, or none
   std::vector<std::string> words;    // what these did, where the story has shorter words than their workload; as many

@@ -34,6 +34,9 @@ struct EventSummary {
   std::string client;   // the client whose request led to it; may be empty
 };
 
+// The kinds of decision that the shrinker removes one by one. It also removes operations, faults and pauses.
+inline constexpr std::string_view kItemKinds[] = {"delay", "loss", "duplicate", "service", "thread", "disk", "hang-up"};
+
 // A number of runs out of a total.
 struct Share {
   uint64_t count = 0;

@@ -1,6 +1,4 @@
 // `gyre shrink`: of a failing run a smaller one, stored like any other, and its story on one screen.
-#include <cstdio>
-
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "tools/base/decimal.h"
@@ -15,9 +13,8 @@
 #include "tools/cli/why_late.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/search_text.h"
-#include "tools/explain/story/pause_story.h"
+#include "tools/explain/story/markdown.h"
 #include "tools/explain/sweep_exercise.h"
-#include "tools/explain/timeline.h"
 #include "tools/explain/told_run.h"
 #include "tools/run/run_files.h"
 #include "tools/search/pauses.h"
@@ -33,7 +30,7 @@ struct ShrinkOptions {
   SnapshotOptions snapshots;
   StoreOptions place;
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
-  bool no_timeline = Option(&no_timeline, false, {.name = "no-timeline", .help = "Omit the timeline and next steps"});
+  bool no_timeline = Option(&no_timeline, false, {.name = "no-timeline", .help = "Omit the report and next steps"});
 };
 
 Json RunSizeToJson(const RunSize& size) {
@@ -58,6 +55,12 @@ std::string ThresholdLines(const std::vector<Threshold>& thresholds) {
                     amount(threshold.passing), ".\n");
   }
   return lines.empty() ? lines : lines + "\n";
+}
+
+std::string ReportOf(const std::string& run) {
+  const absl::StatusOr<std::unique_ptr<ToldRun>> told = TellRun(run);
+  if (!told.ok() || (*told)->stories.empty()) return Concat(told.status().message(), "\n");
+  return ToMarkdown((*told)->stories[0], *(*told)->evidence, {run, ReportRequest::Length::kInline});
 }
 
 Json ThresholdsToJson(const std::vector<Threshold>& thresholds) {
@@ -107,19 +110,14 @@ class ShrinkRun {
     if (uses_snapshots_) trials.ShareStarts(recorded->record.result);
     Shrinker shrinker(*config, &trials);
     shrinker.keeps_subject = step_.keeps_subject;
-    shrinker.after_pass = [&](const RunSize& before) {
-      progress_.Clear();
-      console_.Print(ChangesOfSize(before, shrinker.size()));
-      std::fflush(console_.out);
-    };
     trials.progress = [&] {
       const RunSize& size = shrinker.size();
-      progress_.ShowOrLog(size.nodes > 0 ? Concat(ToString(size), "; ", Counted(trials.runs(), "run"))
+      progress_.ShowOrLog(size.nodes > 0 ? Concat("Shrinking: ", ToString(size), "; ", Counted(trials.runs(), "run"))
                                          : "Repeating the run");
     };
-    console_.Print(Concat("Shrinking ", ShellWord(line_.positional[0]), "\n"));
-    std::fflush(console_.out);
     const absl::Status status = shrinker.Begin(same_rules ? &recorded->record.result : nullptr);
+    progress_.Clear();
+    if (!is_step() || !console_.terminal) console_.Print(Concat("Shrinking ", ShellWord(line_.positional[0]), "\n"));
     if (status.ok()) shrinker.Shrink();
     progress_.Clear();
     if (absl::IsAborted(status)) {
@@ -135,8 +133,11 @@ class ShrinkRun {
       console_.Print(Interrupted() ? "Interrupted: this is the best so far.\n"
                                    : "The time budget ran out: this is the best so far.\n");
     }
-    console_.Print(absl::StrFormat("%s\nshrunk from %s, in %s, %.1f s\n", ToString(shrinker.size()),
-                                   ToString(shrinker.original_size()), Counted(trials.runs(), "run"), seconds));
+    const RunSize& given = shrinker.original_size();
+    console_.Print(ToString(shrinker.size()) +
+                   (is_step() ? Concat("; shrunk from ", Counted(given.operations, "operation"), "\n")
+                              : absl::StrFormat("\nshrunk from %s, in %s, %.1f s\n", ToString(given),
+                                                Counted(trials.runs(), "run"), seconds)));
     const std::optional<ExitStatus> end = Store(shrinker, trials, recorded->store);
     if (end.has_value()) return Worst(*end, StatusOf(trials.failure()));
     console_.Print(kSnapshotDiffers);
@@ -145,6 +146,8 @@ class ShrinkRun {
   }
 
  private:
+  bool is_step() const { return step_.on_stored != nullptr; }
+
   ExitStatus Refuse(const absl::Status& why) const {
     console_.Complain(why);
     if (Interrupted()) return ExitStatus::kInterrupted;
@@ -187,8 +190,6 @@ class ShrinkRun {
     if (!entry.ok()) return Refuse(entry.status());
     StoredRunOptions options;
     options.surroundings.directory = entry->path();
-    StoryTeller teller(config);
-    teller.Listen(&options.surroundings);
     progress_.Show("Storing the smallest run");
     absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     progress_.Clear();
@@ -218,7 +219,7 @@ class ShrinkRun {
     const absl::Status latest = PointLatest(line_.options.place.store, *path);
     if (!latest.ok()) console_.Complain(latest);
     const bool was_interrupted = Interrupted();
-    step_.on_stored(*path);
+    if (is_step()) step_.on_stored(*path);
     // With so little time, the user wants a quick answer.
     if (line_.options.search.time_budget >= Seconds(1) && !was_interrupted) {
       progress_.Show("Comparing the run with runs that pass");
@@ -226,14 +227,9 @@ class ShrinkRun {
       progress_.Clear();
       if (!added.ok()) console_.Complain(added);
     }
-    if (line_.options.no_timeline) {
-      console_.Print(Concat("\n", ThresholdLines(shrinker.thresholds)));
-    } else {
-      console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n",
-                            pauses ? Concat(PauseSentence(*pauses), "\n", PauseTable(*pauses), "\n") : "",
-                            ThresholdLines(shrinker.thresholds), "Stored in ",
-                            ShellWord(*path), "\nReplay: ", ProgramName(), " replay ", ShellWord(*path),
-                            "\nKeep:   ", ProgramName(), " save ", ShellWord(*path), " seeds/NAME.json\n"));
+    console_.Print(Concat("\n", line_.options.no_timeline ? "" : ReportOf(*path), ThresholdLines(shrinker.thresholds)));
+    if (!line_.options.no_timeline && !is_step()) {
+      console_.Print(Concat("Keep: ", ProgramName(), " save ", ShellWord(*path), " seeds/NAME.json\n"));
     }
     if (!shrinker.is_finished()) {
       console_.PrintLines(AdviceToContinue(*path, line_.options.place.store, line_.options.search));
@@ -261,7 +257,7 @@ const Subcommand<ShrinkOptions> kShrinkCommand(
      .summary = "Find a smaller run that fails the same way, and explain it",
      .about = "Searches for a smaller run with the same failure as the stored run in DIR (default: store/latest) or "
               "the seed file FILE. A smaller run has fewer faults, operations and nodes, less time, and constant "
-              "delays. Stores that run and prints its timeline. After --time-budget or Ctrl-C it keeps the "
+              "delays. Stores that run and prints its report. After --time-budget or Ctrl-C it keeps the "
               "smallest run found so far.",
      .example = "gyre shrink",
      .takes_run = true,

@@ -11,7 +11,7 @@ namespace gyre {
 struct ShrinkStep {
   bool keeps_subject = false;  // as in Shrinker
   // Gets the directory of the smaller run, before the extra runs for its report.
-  std::function<void(const std::string& run)> on_stored = [](const std::string&) {};
+  std::function<void(const std::string& run)> on_stored = nullptr;
 };
 
 // `words` are the arguments of `gyre shrink`.

@@ -10,6 +10,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/coverage_file.h"
@@ -232,17 +233,17 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const KnownFail
 
 void ShrinkAndExplain(const SweepOptions& options, bool saves, const Console& console, SweepEnd* end) {
   if (end->status != ExitStatus::kInvalid || end->first_invalid.empty()) return;
-  console.Print("\n");
   std::string saved;
   const auto on_stored = [&](const std::string& run) {
     end->shrunk = run;
-    if (saves) saved = Concat("\n", SaveAsRegressionTest(options, console, end));
+    saved = saves ? SaveAsRegressionTest(options, console, end)
+                  : Concat("Replay: ", ProgramName(), " replay ", EscapeForTerminal(ShellWord(run)), "\n");
   };
   // A new failure must not shrink to a known one.
-  end->status = ShrinkWith({end->first_invalid, "--no-timeline", "--store", options.place.store, "--jobs",
+  end->status = ShrinkWith({end->first_invalid, "--store", options.place.store, "--jobs",
                             Concat(options.pool.count()), "--time-budget", Concat(options.shrink_budget.ns(), "ns")},
                            {!end->known.empty(), on_stored}, console);
-  if (end->status == ExitStatus::kInvalid && !end->shrunk.empty()) RunCommand({"explain", end->shrunk}, console);
+  if (end->shrunk.empty()) RunCommand({"explain", end->first_invalid}, console);
   console.PrintRaw(saved);
 }
 

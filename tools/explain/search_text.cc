@@ -25,36 +25,6 @@ std::string ToString(const RunSize& size) {
   return Concat(text, ", ", FormatDuration(Milliseconds((size.time.ns() + 999'999) / 1'000'000), Seconds(1)), " s");
 }
 
-std::string ChangesOfSize(const RunSize& before, const RunSize& after) {
-  constexpr std::pair<const char*, size_t RunSize::*> kMeasures[] = {{"faults", &RunSize::faults},
-                                                                     {"operations", &RunSize::operations},
-                                                                     {"nodes", &RunSize::nodes},
-                                                                     {"lost messages", &RunSize::losses},
-                                                                     {"duplicates", &RunSize::duplicates},
-                                                                     {"stale reads", &RunSize::stale_reads},
-                                                                     {"thread switches", &RunSize::switches},
-                                                                     {"thread pauses", &RunSize::pauses},
-                                                                     {"disk losses", &RunSize::disk_losses},
-                                                                     {"delays", &RunSize::delays},
-                                                                     {"clients", &RunSize::clients},
-                                                                     {"hang-ups", &RunSize::hang_ups}};
-  const auto row = [](const char* name, const std::string& from, const std::string& to) {
-    return absl::StrFormat("  %-16s %6s -> %s\n", name, from, to);
-  };
-  const auto seconds = [](Duration time) { return FormatDuration(Milliseconds(time.ns() / 1'000'000), Seconds(1)); };
-  std::string rows = seconds(before.time) == seconds(after.time) || before.time < after.time
-                         ? ""
-                         : row("time", seconds(before.time), seconds(after.time) + " s");
-  // Decisions also vanish with the operations and the time that they belong to.
-  const bool is_structural = before.time != after.time || before.operations != after.operations ||
-                             before.fault_acts != after.fault_acts || before.nodes != after.nodes;
-  for (size_t i = 0; i < (is_structural ? 3 : std::size(kMeasures)); ++i) {
-    const auto& [name, count] = kMeasures[i];
-    if (after.*count < before.*count) rows += row(name, Concat(before.*count), Concat(after.*count));
-  }
-  return rows;
-}
-
 std::string AdviceToContinue(const std::string& run, const std::string& store, const SearchOptions& options) {
   const Duration budget = std::max(options.time_budget * 2, SearchOptions().time_budget);
   return Concat("Continue the search:  ", ProgramName(), " shrink ", EscapeForTerminal(ShellWord(run)),

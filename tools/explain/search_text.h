@@ -11,9 +11,6 @@ namespace gyre {
 // "3 operations, 1 fault, 2 nodes, 0.9 s"
 std::string ToString(const RunSize& size);
 
-// A row for each measure that differs: "  operations   2049 -> 3".
-std::string ChangesOfSize(const RunSize& before, const RunSize& after);
-
 // The line with the command that continues a search from its best run.
 std::string AdviceToContinue(const std::string& run, const std::string& store, const SearchOptions& options);
 

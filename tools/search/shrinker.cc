@@ -220,7 +220,6 @@ void Shrinker::Repeat(const std::vector<Pass>& passes) {
 // Returns whether the pass has changed the best run.
 bool Shrinker::RunPass(const Pass& pass) {
   if (stopped()) return false;
-  const RunSize before = size_;
   const uint64_t runs = trials_->runs();
   const uint64_t accepted = accepted_;
   auto tally = std::ranges::find(tallies_, pass.name, &PassTally::name);
@@ -229,7 +228,6 @@ bool Shrinker::RunPass(const Pass& pass) {
   pass.run(*this);
   tally->runs += trials_->runs() - runs;
   tally->successes += accepted_ - accepted;
-  after_pass(before);
   return accepted_ > accepted;
 }
 

@@ -57,7 +57,6 @@ class Shrinker {
   const std::vector<PassTally>& tallies() const { return tallies_; }
   bool is_finished() const { return is_finished_; }
 
-  std::function<void(const RunSize& before)> after_pass = [](const RunSize&) {};
   bool has_minimal_faults = false;    // each remaining fault was found to be needed
   bool keeps_subject = false;  // another operation of the witness must not show the failure instead
   std::vector<Threshold> thresholds;  // of long outages and clock jumps

@@ -222,9 +222,12 @@ std::string EndOfLongReport(const Story& story, const Evidence& evidence, const 
 
 std::string ShortReport(const Story& story, const Evidence& evidence, const ReportRequest& request,
                         const std::vector<ReportEvent>& events, std::string_view value) {
-  const std::string end = Concat("For more, use `explain --full`", request.suggests_bisect ? " or `bisect`" : "",
-                                 ". To try a fix, rebuild and run:\n\n    ", ProgramName(), " replay ",
-                                 RunWord(request.directory), evidence.config().pack.empty() ? "\n" : " --project .\n");
+  const bool is_inline = request.length == ReportRequest::Length::kInline;
+  const std::string end =
+      is_inline ? ""
+                : Concat("For more, use `explain --full`", request.suggests_bisect ? " or `bisect`" : "",
+                         ". To try a fix, rebuild and run:\n\n    ", ProgramName(), " replay ",
+                         RunWord(request.directory), evidence.config().pack.empty() ? "\n" : " --project .\n");
   const std::string all = ShortTimelineRows(events, story.experiments.missing, value, kScreenLines);
   const size_t frame = PrintedLinesOf(TimelineSection(all, events, story) + end) - PrintedLinesOf(all);
   std::string head;
@@ -237,6 +240,15 @@ std::string ShortReport(const Story& story, const Evidence& evidence, const Repo
     const size_t wanted = &limits < std::end(kShortHeads) - 3 ? kMinTimelineLines : kMinTimelineLines / 2;
     if (used + std::min(PrintedLinesOf(all), wanted) <= kScreenLines) break;
   }
+  // The moments already have the faults and the requests of clients.
+  const NodeConfig* driver = FindNode(evidence.config().nodes, &NodeTraits::defines_operations);
+  const auto is_told = [&](const ReportEvent& event) {
+    if (event.kind == ReportEvent::Kind::kFault) return !story.needed_faults.empty();
+    return event.operation.has_value() || std::ranges::any_of(evidence.config().nodes, [&](const NodeConfig& node) {
+             return driver != nullptr && event.text == Concat(driver->name, " -> ", node.name);
+           });
+  };
+  if (is_inline && std::ranges::all_of(events, is_told)) return head;
   return Concat(head,
                 TimelineSection(ShortTimelineRows(events, story.experiments.missing, value, room), events, story),
                 end);
@@ -265,6 +277,7 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, const Repor
   std::vector<ReportEvent> events = ReportEventsOf(story, evidence);
   EraseToldOperations(story, evidence, &events);
   const std::string_view value = AssertedValueOf(story, evidence).value_or(AssertedValue()).token;
+  if (request.length == ReportRequest::Length::kInline) return ShortReport(story, evidence, request, events, value);
   std::vector<ReportEvent> shown = events;
   if (request.length != ReportRequest::Length::kFull) ShortenCalls(value, &shown);
   std::string text = Concat(HeadOf(story, evidence, {}), TimelineSection(TimelineRows(shown), events, story),

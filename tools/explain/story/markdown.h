@@ -17,6 +17,7 @@ std::string MomentsInMarkdown(const Story& story);
 
 struct ReportRequest {
   enum class Length : uint8_t {
+    kInline,     // as kOneScreen, within the output of a command that gives the next step itself
     kOneScreen,  // 50 lines at 80 columns, unless the moments need more
     kNormal,
     kFull,  // with whole requests and responses

@@ -85,7 +85,7 @@ class Sweep(runs.RunsTestCase):
                           "junit.xml", "--doublecheck-ratio", "0", status=1)
         told, summary = done.out.split("\n\n", 1)
         # A failure is two lines: what it is, and the command that repeats it.
-        self.assertEqual(len(told.splitlines()), 12)
+        self.assertEqual(len(told.splitlines()), 2)
         Message("seeds-invalid-run-twice").assert_in(summary)
         lines = [json.loads(line) for line in self.read("out.jsonl").splitlines()]
         self.assertEqual(sorted(line["seed"] for line in lines), [1, 2, 3, 4, 5, 6])
@@ -103,13 +103,11 @@ class Sweep(runs.RunsTestCase):
         self.assertEqual([case.get("name") for case in suite], [f"seed s{seed}" for seed in range(1, 7)])
 
         # The command of each kind, pasted into a shell.
-        commands = [line.strip() for line in told.splitlines() if line.startswith("  gyre ")]
         by_seed = {line["seed"]: line["digest"] for line in lines}
-        for kind in ("gyre replay ", "gyre test "):
+        for kind, seed, command in (("gyre replay ", 1, told.splitlines()[1].strip()), ("gyre test ", 6, lines[5]["replay"])):
             with self.subTest(kind):
-                place = next(i for i, command in enumerate(commands) if command.startswith(kind))
-                seed = int(told.splitlines()[2 * place].split()[1].removeprefix("s"))
-                pasted = subprocess.run(["sh", "-c", commands[place].replace("gyre", shlex.quote(runs.GYRE), 1)],
+                self.assertTrue(command.startswith(kind), command)
+                pasted = subprocess.run(["sh", "-c", command.replace("gyre", shlex.quote(runs.GYRE), 1)],
                                         cwd=self.scratch, capture_output=True, text=True, check=False)
                 self.assertEqual(pasted.returncode, 1)
                 self.assertIn(f"digest {by_seed[seed]}", pasted.stdout)

@@ -148,7 +148,9 @@ done
     def test_what_the_file_tells(self):
         done = self.sweep("--seeds", "1-20", "--db", "x.db", "--out", "x.jsonl", status=1)
         summary = done.out[done.out.index("\n20 seeds: "):]
-        self.assertEqual(self.gyre("sweep", "status", "x.db", status=1).out.split(), summary.split())  # only the sweep wraps
+        status = self.gyre("sweep", "status", "x.db", status=1).out
+        self.assertEqual(*(re.findall(r"20 seeds: .*|lost, \d+ seeds", text) for text in (status, summary)))
+        self.assertEqual(("\noperation " in status, "\noperation " in summary), (True, False))
         failures = self.gyre("sweep", "failures", "x.db", status=1)
         self.assertEqual(failures.out.count("  invalid  lost: "), int(re.search(r"(\d+) invalid", summary).group(1)))
         lines = sorted(self.read("x.jsonl").splitlines(), key=lambda line: json.loads(line)["seed"])

@@ -408,7 +408,9 @@ class Sweep {
     }
     if (IsNewFailure(outcome)) {
       end_.AddFailure(outcome);
-      if (outcome.saved_as.empty()) console_.Print(FormatFailure(outcome));
+      const bool gets_report = options_.shrink && report_.status() == ExitStatus::kInvalid && first_stored_ &&
+                               first_stored_->first == std::pair(false, outcome.seed);
+      if (outcome.saved_as.empty()) console_.Print(report_.Announce(outcome, gets_report));
     }
     if (bookmark_.has_value()) bookmark_->Add(outcome);
     WriteOut(outcome);

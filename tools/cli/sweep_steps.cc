@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "absl/strings/str_split.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
@@ -87,9 +88,21 @@ std::string SaveAsRegressionTest(const SweepOptions& options, const Console& con
 }
 
 // The sweep has printed the notes about its options. Without the faults, some of the test's notes are wrong.
-std::string_view WithoutNotes(std::string_view output) {
+std::string WithoutNotes(std::string_view output) {
   const size_t start = output.starts_with("gyre: ") ? output.find("\nSeed ") : std::string_view::npos;
-  return start == std::string_view::npos ? output : output.substr(start + 1);
+  return std::string(start == std::string_view::npos ? output : output.substr(start + 1));
+}
+
+// The paragraphs of a test's output that its report lacks.
+std::string AdviceIn(std::string_view output) {
+  std::string advice;
+  bool is_advice = false;
+  for (const absl::string_view each : absl::StrSplit(ToAbsl(output), '\n')) {
+    const std::string_view line = ToStd(each);
+    is_advice = line.starts_with("Hint: ") || line.starts_with("Warning: ") || (is_advice && !line.empty());
+    if (is_advice) advice += Concat(line, "\n");
+  }
+  return advice;
 }
 
 void AddLatestFailure(const std::string& store, const RunConfig& sweep, SweepEnd* end) {
@@ -204,17 +217,18 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const KnownFail
     const absl::StatusOr<std::string> text = ReadFile(LatestIn(line.options.place.store) + "/results.json");
     const std::string errors = ErrorsText(ErrorsIn(ParseJson(text.value_or("")).value_or(Json())));
     console.Print(Concat(errors.empty() ? "" : Concat("Warning: ", errors, "\n"),
-                         "A run without faults is valid. Starting the sweep.\n\n"));
+                         "A run without faults is valid. Starting the sweep.\n"));
     return end;
   }
   const absl::StatusOr<RunRecord> record = ReadRecord(BehindLink(LatestIn(line.options.place.store)));
   if (end.status == ExitStatus::kInvalid && record.ok() && !known.FileOf(record->result).empty()) {
-    console.Print("A run without faults has a known failure. Starting the sweep.\n\n");
+    console.Print("A run without faults has a known failure. Starting the sweep.\n");
     return {};
   }
   Console report = console;
   if (end.status == ExitStatus::kUsage) report.out = console.err;
-  if (result.ok()) report.PrintRaw(WithoutNotes(result->Find("output")->AsString()));
+  const bool gets_report = end.status == ExitStatus::kInvalid && record.ok() && record->result.operations > 0;
+  if (result.ok()) report.PrintRaw((gets_report ? AdviceIn : WithoutNotes)(result->Find("output")->AsString()));
   if (end.status == ExitStatus::kInvalid || end.status == ExitStatus::kUnknown) {
     AddLatestFailure(line.options.place.store, line.options.run.config, &end);
   }
@@ -222,7 +236,7 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const KnownFail
     console.Print("\nThe system did not start, so neither did the sweep.\n");
   } else if (end.status == ExitStatus::kInvalid) {
     console.Print(
-        "\nThis run had no faults, so the sweep did not start. Check that the test describes your system correctly. "
+        "A run without faults fails, so the sweep did not start. Check that the test describes your system correctly. "
         "If it does, this is a bug.\n");
     end.first_invalid = BehindLink(LatestIn(line.options.place.store));
   } else if (end.status == ExitStatus::kUnknown) {
@@ -240,8 +254,8 @@ void ShrinkAndExplain(const SweepOptions& options, bool saves, const Console& co
                   : Concat("Replay: ", ProgramName(), " replay ", EscapeForTerminal(ShellWord(run)), "\n");
   };
   // A new failure must not shrink to a known one.
-  end->status = ShrinkWith({end->first_invalid, "--store", options.place.store, "--jobs",
-                            Concat(options.pool.count()), "--time-budget", Concat(options.shrink_budget.ns(), "ns")},
+  end->status = ShrinkWith({end->first_invalid, "--store", options.place.store, "--jobs", Concat(options.pool.count()),
+                            "--time-budget", Concat(options.shrink_budget.ns(), "ns")},
                            {!end->known.empty(), on_stored}, console);
   if (end->shrunk.empty()) RunCommand({"explain", end->first_invalid}, console);
   console.PrintRaw(saved);

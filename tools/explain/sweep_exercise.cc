@@ -159,13 +159,18 @@ std::string SweepExercise::ReactionText(const Service& service) {
                 EscapeForTerminal(seen.evidence));
 }
 
+std::string SweepExercise::ErrorLine() const {
+  return errors_.count == 0 ? "" : Concat(ErrorsText(errors_), " (seed ", seed_of_error_, ")\n");
+}
+
 std::string SweepExercise::Text() const {
   std::vector<std::vector<std::string>> services = {{"service", "faults", "longest outage", "reaction"}};
   for (const auto& [name, service] : services_) {
     const ServiceSeen& seen = service.seen;
-    services.push_back(
-        {NameCell(name), seen.faults.empty() ? "none" : EscapeForTerminal(absl::StrJoin(seen.faults, ",")),
-         seen.longest_outage > Duration() ? RoughTime(seen.longest_outage) : "-", ReactionText(service)});
+    services.push_back({NameCell(name == "nodes" ? "(all)" : name),
+                        seen.faults.empty() ? "none" : EscapeForTerminal(absl::StrJoin(seen.faults, ",")),
+                        seen.longest_outage > Duration() ? RoughTime(seen.longest_outage) : "-",
+                        ReactionText(service)});
   }
   // The operations that succeeded least come first, because they say the most about a pass.
   std::vector<const OutcomesSeen*> sorted;
@@ -176,7 +181,7 @@ std::string SweepExercise::Text() const {
     operations.push_back({NameCell(seen->name), Concat(seen->ok), Concat(seen->failed), Concat(seen->unknown)});
   }
   std::string text = Aligned(std::move(services), kMaxServiceRows) + Aligned(std::move(operations), kMaxOperationRows);
-  if (errors_.count > 0) text += Concat(ErrorsText(errors_), " (seed ", seed_of_error_, ")\n");
+  text += ErrorLine();
   if (!masked_.empty()) text += Concat("Masked as ids or times: ", MaskedFieldsText(masked_), "\n");
   if (ReplacedClients() > 0) text += Concat(ReplacedClientsText(ReplacedClients()), "\n");
   if (const std::vector<std::string> lines = UnreachedModelLines(); !lines.empty()) {

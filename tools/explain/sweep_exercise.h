@@ -33,6 +33,8 @@ class SweepExercise {
 
   // A table of services and a table of operations, each cut to a few rows.
   std::string Text() const;
+  // The line of that text about errors without faults, or "".
+  std::string ErrorLine() const;
   // How much of the plan ran, and the kinds of fault that the sweep lacked.
   std::string PlanText() const;
   // One sentence on why a pass means little, and one on what to change. Empty if the sweep was strong enough.

@@ -17,6 +17,7 @@ namespace gyre {
 namespace {
 
 constexpr size_t kColumns = 160;
+constexpr size_t kListedSeeds = 10;
 
 struct StatusWord {
   ExitStatus status;
@@ -88,6 +89,7 @@ void SweepReport::Add(const SweepOutcome& outcome) {
       group.drawn = outcome.drawn;
       group.is_known = !outcome.saved_as.empty();
     }
+    if (group.count <= kListedSeeds) group.seeds += Concat(" ", ToString(SeedOf(outcome)));
   }
   if (!keep_all_) return;
   SweepOutcome redacted;
@@ -115,6 +117,43 @@ std::string SweepReport::Progress() const {
                 covered);
 }
 
+std::string SweepReport::Announce(const SweepOutcome& outcome, bool gets_report) {
+  if (std::exchange(groups_.at(GroupOf(outcome)).is_announced, true)) return "";
+  if (!gets_report) return FormatFailure(outcome);
+  return Concat("seed ", ToString(SeedOf(outcome)), "  invalid  ", ShortName(GroupOf(outcome)), With(outcome.drawn),
+                "\n");
+}
+
+std::string SweepReport::CoverageText() const {
+  const bool has_passed = definite_failures() == 0;
+  // `gyre sweep status` announces nothing, and always has the tables.
+  const auto is_announced = [](const auto& each) { return each.second.is_announced; };
+  const bool is_brief = !has_passed && std::ranges::any_of(groups_, is_announced);
+  std::string out = has_passed ? UnpausedWarning(unpaused_) : "";
+  if (has_passed && paused_threads_ == false) out += kNoPausesNote;
+  if (const std::string covered = coverage_.Text(); !covered.empty()) out += Concat(covered, "\n");
+  if (const std::string unseen = coverage_.Unseen(); !is_brief && count_ > 0 && !unseen.empty()) {
+    out += Concat("faults never injected: ", unseen, "\n");
+  }
+  if (const std::vector<std::string> unmet = coverage_.UnmetAssertions(); !unmet.empty()) {
+    out += Concat("assertions never satisfied:\n  ", absl::StrJoin(unmet, "\n  "), "\n");
+  }
+  if (is_brief) return out + coverage_.exercise().ErrorLine();
+  if (const std::string useless = coverage_.UselessCommands(); !useless.empty()) {
+    out += Concat("commands that never succeeded: ", useless, "\n");
+  }
+  if (const std::string useless = coverage_.UselessOperations(); !useless.empty()) {
+    out += Concat("operations that never succeeded: ", useless, "\n");
+  }
+  out += coverage_.exercise().Text();
+  if (!has_passed) return out;
+  out += coverage_.exercise().PlanText();
+  if (const std::string warning = coverage_.exercise().Warning(); !warning.empty()) {
+    out += Concat("\nWarning: ", warning, "\n");
+  }
+  return out;
+}
+
 std::string SweepReport::Summary() const {
   std::vector<std::string> parts;
   for (const StatusWord& each : kStatusWords) {
@@ -124,28 +163,14 @@ std::string SweepReport::Summary() const {
   std::string out = Concat(
       "\n", Counted(count_, "seed"), ": ", parts.empty() ? "none finished" : absl::StrJoin(parts, ", "),
       "; ", doublechecked_, " rerun to check determinism\n");
-  if (definite_failures() == 0) out += UnpausedWarning(unpaused_);
-  if (definite_failures() == 0 && paused_threads_ == false) out += kNoPausesNote;
-  if (const std::string covered = coverage_.Text(); !covered.empty()) out += Concat(covered, "\n");
-  if (const std::string unseen = coverage_.Unseen(); count_ > 0 && !unseen.empty()) {
-    out += Concat("faults never injected: ", unseen, "\n");
-  }
-  if (const std::vector<std::string> unmet = coverage_.UnmetAssertions(); !unmet.empty()) {
-    out += Concat("assertions never satisfied:\n  ", absl::StrJoin(unmet, "\n  "), "\n");
-  }
-  if (const std::string useless = coverage_.UselessCommands(); !useless.empty()) {
-    out += Concat("commands that never succeeded: ", useless, "\n");
-  }
-  if (const std::string useless = coverage_.UselessOperations(); !useless.empty()) {
-    out += Concat("operations that never succeeded: ", useless, "\n");
-  }
-  out += coverage_.exercise().Text();
-  if (definite_failures() == 0) out += coverage_.exercise().PlanText();
-  if (const std::string warning = coverage_.exercise().Warning(); !warning.empty() && definite_failures() == 0) {
-    out += Concat("\nWarning: ", warning, "\n");
-  }
+  out += CoverageText();
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
     for (const auto& [name, group] : *groups) {
+      if (group.is_announced && group.count > 1) {
+        out += Concat("  ", ShortName(name), ", ", group.count, " seeds:", group.seeds,
+                      group.count > kListedSeeds ? " ...\n" : "\n");
+      }
+      if (group.is_announced) continue;
       absl::StrAppendFormat(&out, "\n  %s%s, %s, for example seed %s%s: %s\n    %s\n", ShortName(name),
                             group.is_known ? ", known" : since, Counted(group.count, "seed"),
                             ToString(group.first_seed), With(group.drawn), TextAfter(name, group.text), group.replay);

@@ -41,6 +41,8 @@ class SweepReport {
 
   // "3 failures in 2 groups; 41 orders of messages (2 new in the last 100 seeds), faults: loss"
   std::string Progress() const;
+  // The lines for the first failure of a group, which the summary then does not repeat. REQUIRES: it has been added.
+  std::string Announce(const SweepOutcome& outcome, bool gets_report);
   // The lines at the end of a sweep.
   std::string Summary() const;
   // GitHub's annotations: a line for each group of failures.
@@ -58,6 +60,8 @@ class SweepReport {
     std::string command;
     std::string drawn;
     bool is_known = false;
+    bool is_announced = false;
+    std::string seeds;  // the first few
   };
   struct Case {
     Seed seed;
@@ -69,6 +73,8 @@ class SweepReport {
     bool is_new;
     std::string redacted;  // the group without any output
   };
+
+  std::string CoverageText() const;
 
   const bool keep_all_;
   uint64_t count_ = 0;

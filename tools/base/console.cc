@@ -65,7 +65,7 @@ std::string WithoutWorkflowCommands(std::string_view text) {
   return out;
 }
 
-void Console::Print(std::string_view text) const { PrintLines(WrapProse(text, columns)); }
+void Console::Print(std::string_view text) const { PrintLines(WrapProse(text, columns, isatty(fileno(out)) == 1)); }
 
 void Console::PrintLines(std::string_view text) const { PrintRaw(WithoutWorkflowCommands(text)); }
 

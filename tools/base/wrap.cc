@@ -28,12 +28,15 @@ bool IsUnit(std::string_view word) {
   return std::find(std::begin(kUnits), std::end(kUnits), bare) != std::end(kUnits);
 }
 
-// A number and its unit count as one word.
+// A number with its unit counts as one word, and so does a command in backquotes.
 std::vector<std::string> WordsToWrap(std::string_view text) {
   std::vector<std::string> words;
+  constexpr size_t kMaxCommand = 60;
   bool follows_number = false;
   for (const absl::string_view word : absl::StrSplit(ToAbsl(text), ' ')) {
-    if (follows_number && IsUnit(ToStd(word))) {
+    const size_t to_quote = text.substr(static_cast<size_t>(word.data() - text.data())).find('`');
+    const bool is_quoted = !words.empty() && std::ranges::count(words.back(), '`') % 2 == 1 && to_quote < kMaxCommand;
+    if (is_quoted || (follows_number && IsUnit(ToStd(word)))) {
       words.back() += Concat(" ", ToStd(word));
     } else {
       words.emplace_back(word);
@@ -58,7 +61,13 @@ bool HasCommand(std::string_view line) {
   return false;
 }
 
-std::string WrapLine(std::string_view line, size_t columns) {
+std::string WrapLine(std::string_view line, size_t columns, bool is_terminal) {
+  // A terminal would break these lines inside a word.
+  const bool is_numbered = line.find(". **") <= 2;
+  if (is_terminal && (is_numbered || line.starts_with("# ") || line.starts_with("seed "))) {
+    const size_t label = line.find(' ') + 1;
+    return Hanging(line.substr(0, label), line.substr(label), columns);
+  }
   size_t indent = std::min(line.find_first_not_of(' '), line.size());
   const std::string_view text = line.substr(indent);
   const bool is_data = text.starts_with('{') || line.starts_with('#') || text.starts_with('|');
@@ -92,12 +101,12 @@ std::string Hanging(std::string_view label, std::string_view text, size_t column
   return out;
 }
 
-std::string WrapProse(std::string_view text, size_t columns) {
+std::string WrapProse(std::string_view text, size_t columns, bool is_terminal) {
   std::string out;
   bool is_code = false;
   for (const absl::string_view line : absl::StrSplit(ToAbsl(text), '\n')) {
     if (ToStd(line).starts_with("```")) is_code = !is_code;
-    out += is_code ? std::string(line) : WrapLine(ToStd(line), columns);
+    out += is_code ? std::string(line) : WrapLine(ToStd(line), columns, is_terminal);
     out.push_back('\n');
   }
   out.pop_back();

@@ -16,7 +16,7 @@ std::string Hanging(std::string_view label, std::string_view text, size_t column
 
 // Wraps each line of prose, and keeps its indentation. These lines stay as they are, because a line break would change
 // their meaning: JSON, Markdown headings and code blocks, rows of a table (two spaces in a row), and commands to copy
-// ("gyre replay ..." outside of backquotes).
-std::string WrapProse(std::string_view text, size_t columns);
+// ("gyre replay ..." outside of backquotes). A terminal also gets headings, numbered lists and failing seeds wrapped.
+std::string WrapProse(std::string_view text, size_t columns, bool is_terminal = false);
 
 }  // namespace gyre

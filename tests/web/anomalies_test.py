@@ -27,10 +27,9 @@ SEEDS = {
 
 # Texts of the picture that leave it or that cover one another: [text, what it collides with].
 COLLISIONS = """
-const texts = [...document.querySelectorAll('.picture-of-failure text')].filter((text) => text.textContent.trim())
-  .map((text) => ({text: text.textContent, box: text.getBoundingClientRect()}));
-const all = document.querySelector('.picture-of-failure')?.getBoundingClientRect();
-const found = texts.filter(({box}) => box.left < all.left - 1 || box.right > all.right + 1).map(({text}) => [text, 'the edge']);
+const texts = [...document.querySelectorAll('.picture-of-failure text, .cycle p')].filter((text) => text.textContent.trim())
+  .map((text) => ({text: text.textContent, box: text.getBoundingClientRect(), all: text.closest('svg, figure').getBoundingClientRect()}));
+const found = texts.filter(({box, all}) => box.left < all.left - 1 || box.right > all.right + 1).map(({text}) => [text, 'the edge']);
 for (const [i, {text, box}] of texts.entries()) {
   for (const other of texts.slice(i + 1)) {
     const wide = Math.min(box.right, other.box.right) - Math.max(box.left, other.box.left);
@@ -84,7 +83,7 @@ class Anomalies(unittest.TestCase):
         headline = browser.text("#headline")
         self.assertEqual(headline, Message("not-see-key-not-2"))
         self.assertEqual(browser.js("return document.querySelectorAll('#headline .wrong').length;"), 2)
-        self.assertEqual(browser.js(missed), [f"without {value}" for value in re.findall(r"'s value (\d+)", headline)])
+        self.assertEqual(*(re.findall(r"'s value (\d+)", text) for text in (" ".join(browser.js(missed)), headline)))
         # A client with several transactions: they are numbered from top to bottom, and the moments use their numbers.
         self.open("rw-register")
         Message("not-see-key-not-3").assert_in(browser.text("#headline"))

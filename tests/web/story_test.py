@@ -218,8 +218,8 @@ class Story(unittest.TestCase):
         self.open(self.cycle)
         Message("read-key-twice-once").assert_in(browser.text("#headline"))
         said = re.search(r"'s value (\d+)", browser.text("#headline"))
-        missed = browser.js("return document.querySelector('.sight.missed text').textContent;")
-        self.assertEqual(missed, f"without {said[1]}")
+        missed = browser.js("return document.querySelector('.sight.missed').textContent;")
+        self.assertRegex(missed, rf"^rw .* does not see .* value {said[1]}\.")
         browser.screenshot("story-cycle-1280")
 
     def test_step_by_step(self):

@@ -187,6 +187,8 @@ bool TellCycle(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
     story->operations.push_back(a.operation.invoke);
     story->names.push_back(a.name);
     story->sights.push_back(SightOf(steps->AsArray()[i], a, b));
+    story->sights.back().type = type;
+    story->sights.back().why = story->moments.back().text;
   }
   return true;
 }

@@ -34,6 +34,8 @@ struct Sight {
   uint32_t to = 0;
   std::string text;  // "without 9"
   bool missed = false;
+  std::string type = {};  // "rw"
+  std::string why = {};   // a sentence
 };
 
 // A sentence, and the preformatted lines below it. Safe for a terminal.

@@ -92,6 +92,8 @@ Json SightsOf(const Story& story) {
     sights.push_back(Json::ObjectOf({{"from", uint64_t{sight.from}},
                                      {"to", uint64_t{sight.to}},
                                      {"text", sight.text},
+                                     {"type", sight.type},
+                                     {"why", sight.why},
                                      {"missed", sight.missed}}));
   }
   return sights;

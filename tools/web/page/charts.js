@@ -1,13 +1,15 @@
 // Latency and rate over time, by uPlot: they share their time axis and the cursor with the diagram; a drag shows that time in
 // it, a click sets the cursor.
-import {colour, el, outcomeText, replace, visible} from "./dom.js";
+import {colour, el, outcomeText, replace, svg, visible} from "./dom.js";
 
 const HEIGHT = 220;
 const TYPES = [["ok", 1], ["info", 3], ["fail", 2]];
-const QUANTILES = [[0.5, "0.5"], [0.95, "0.95"], [0.99, "0.99"], [1, "1"]];
-const SHADES = ["ok", "server", "info", "fail"];
+const QUANTILES = [[0.5, "median"], [0.95, "95%"], [1, "maximum"]];
 const FEW = 10;  // operations: of fewer only their latencies are drawn
-const DASHES = [[], [6, 3], [2, 3], [9, 3, 2, 3], [12, 4], [1, 5]];
+const DASHES = [[], [7, 4], [2, 3]];  // by quantile or outcome
+
+// The colour of the operation with this number. The golden angle keeps any number of hues apart.
+function hue(f) { return `hsl(${(210 + 137.5 * f) % 360} 70% 48%)`; }
 
 export class Charts {
   constructor(run, uPlot) {
@@ -64,6 +66,9 @@ export class Charts {
         ready: [(u) => u.over.addEventListener("click", (e) => this.clicked(u, e))],
       },
     }, data, place);
+    // uPlot's legend does not show dashes.
+    place.querySelectorAll(".u-marker").forEach((marker, i) => series[i]?.dash && marker.append(svg("svg", {width: 26, height: 12, display: "block"},
+      svg("path", {d: "M0 6h26", stroke: series[i].stroke, "stroke-width": 2, "stroke-dasharray": series[i].dash.join(" ")}))));
     this.plots.push(plot);
     this.seen.observe(place);
   }
@@ -151,7 +156,7 @@ export class Charts {
       for (const bucket of by) bucket.sort((a, b) => a - b);
       QUANTILES.forEach(([q, title], i) => {
         data.push(by.map((bucket) => bucket.length ? bucket[Math.min(Math.floor(bucket.length * q), bucket.length - 1)] : null));
-        series.push({label: `${visible(name)} ${title}, ms`, stroke: colour(SHADES[i]), width: 1.5, dash: DASHES[f % DASHES.length], spanGaps: true, points: {show: false}});
+        series.push({label: `${visible(name)} ${title}, ms`, stroke: hue(f), width: 1.5, dash: DASHES[i], spanGaps: true, points: {show: false}});
       });
     });
     this.plot("latency-quantiles", "Latency quantiles", data, series, {distr: 3, range: decades});
@@ -172,7 +177,7 @@ export class Charts {
         }
         if (!any) continue;
         data.push(by);
-        series.push({label: `${visible(name)} ${outcomeText(title)}, 1/s`, stroke: colour(title), width: 1.5, dash: DASHES[f % DASHES.length], points: {show: false}});
+        series.push({label: `${visible(name)} ${outcomeText(title)}, 1/s`, stroke: hue(f), width: 1.5, dash: DASHES[type - 1], points: {show: false}});
       }
     });
     this.plot("rate", "Completed operations per second", data, series, {range: (u, least, most) => [0, Math.max(most * 1.05, 1)]});

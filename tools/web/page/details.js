@@ -33,7 +33,7 @@ export class Details {
     const go = (number, text) => el("button", {onclick: () => this.run.selectMessage(number)}, text);
     return el("div", {class: "card", id: "selected-message"},
       el("h3", {}, `${m.from} → ${m.to} `, el("span", {class: "quiet"}, visible(m.type))),
-      el("p", {}, `sent ${seconds(m.sent)}, `, m.fate === "taken" ? `delivered ${duration(m.ended - m.sent)} later` : "",
+      el("p", {}, `sent ${seconds(m.sent, 6)}, `, m.fate === "taken" ? `delivered ${duration(m.ended - m.sent)} later` : "",
         m.fate === "lost" ? el("b", {class: "bad"}, `lost ${duration(m.ended - m.sent)} later: ${visible(m.reason)}`) : "",
         m.fate !== "taken" && m.fate !== "lost" ? "still in flight at the end of the journal" : "",
         m.lostAtFirst ? el("b", {class: "bad"}, `, lost at first: ${visible(m.lostAtFirst)}`) : "", `; number ${m.number}, #${m.id}`),
@@ -50,14 +50,14 @@ export class Details {
     const endpoints = this.run.overview.endpoints;
     return el("div", {class: "card", id: "selected-operation"},
       el("h3", {}, `op ${call.index}: ${visible(call.f)} `, el("span", {class: end ? end.type : "info"}, end ? outcomeText(end.type) : "never completed")),
-      el("p", {}, `client ${o.client ?? this.run.clientOf(call.process)}, ${seconds(call.time)}`, end ? `, took ${duration(end.time - call.time)}` : ""),
+      el("p", {}, `client ${o.client ?? this.run.clientOf(call.process)}, ${seconds(call.time, 6)}`, end ? `, took ${duration(end.time - call.time)}` : ""),
       el("p", {class: "body"}, el("b", {}, "request "), visible(JSON.stringify(call.value)).slice(0, 4000)),
       end ? el("p", {class: "body"}, el("b", {}, "result "), visible(JSON.stringify(end.value)).slice(0, 4000),
         end.error !== undefined ? [el("br"), el("b", {}, "error "), visible(JSON.stringify(end.error)).slice(0, 1000)] : null) : null,
       el("details", {open: chain.length <= 12}, el("summary", {}, `${chain.length} related messages`),
         el("ol", {class: "chain"}, chain.slice(0, MOST_CHAIN).map((m) =>
           el("li", {}, el("button", {"data-message": m.number, onclick: () => this.run.selectMessage(m.number)},
-            `${seconds(m.sent)} ${endpoints[m.from].name} → ${endpoints[m.to].name} ${visible(this.run.overview.types[m.type])}`),
+            `${seconds(m.sent, 6)} ${endpoints[m.from].name} → ${endpoints[m.to].name} ${visible(this.run.overview.types[m.type])}`),
           m.fate === 1 ? el("b", {class: "bad"}, " lost") : null))),
         chain.length > MOST_CHAIN ? el("p", {class: "quiet"}, `and ${chain.length - MOST_CHAIN} more in the diagram`) : null));
   }

@@ -225,7 +225,7 @@ export class Diagram {
     place();
     const message = await this.run.message(hit.number).catch(() => null);
     if (!message || this.tipFor !== hit.number) return;
-    replace(this.tip, el("b", {}, `${message.from} → ${message.to}`), ` sent ${seconds(message.sent)}, ${FATES[message.fate] ?? "still in flight"}`,
+    replace(this.tip, el("b", {}, `${message.from} → ${message.to}`), ` sent ${seconds(message.sent, 6)}, ${FATES[message.fate] ?? "still in flight"}`,
       message.reason ? ` (${visible(message.reason)})` : "", el("br"), visible(message.body.slice(0, 600)));
     place();
   }

@@ -383,7 +383,7 @@ export class Painter {
   write({stride, waiting}) {
     const d = this.diagram;
     const text = d.tiles.failure ? d.tiles.failure.message
-      : `${seconds(Math.round(Math.max(d.view.from, 0)))} to ${seconds(Math.round(d.view.to))}` +
+      : `${[Math.max(d.view.from, 0), d.view.to].map((ns) => seconds(ns, d.view.to - d.view.from > 1e8 ? 3 : 6)).join(" to ")}` +
         (d.alone ? `; showing only the messages of op ${d.view.operation}` : stride > 1 ? `; showing 1 in ${stride} messages (the bands show the message rate); zoom in to see all` : "; showing all messages") +
         (this.passing && !d.alone ? `; ${this.passing * stride} packets are hidden because they are in flight for this whole range` : "") +
         (waiting ? " ..." : "");

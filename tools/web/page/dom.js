@@ -34,8 +34,8 @@ export function visible(text) {
     (c) => "\\u" + c.charCodeAt(0).toString(16).padStart(4, "0"));
 }
 
-export function seconds(ns) {
-  const text = (ns / 1e9).toFixed(9).replace(/0+$/, "");
+export function seconds(ns, places = 9) {
+  const text = (ns / 1e9).toFixed(places).replace(/0+$/, "");
   const [whole, decimals = ""] = text.split(".");
   return `${whole}.${decimals.padEnd(3, "0")}s`;
 }

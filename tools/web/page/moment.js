@@ -43,7 +43,7 @@ export class Moment {
     const down = this.down(t);
     const phase = this.run.overview.events.filter((event) => event.kind === "phase" && event.time <= t).at(-1);
     return [el("p", {}, `Phase ${visible(phase?.text ?? "none")}. `, at.length || down.length ? null : "No active faults. All nodes are up."),
-      at.map((fault) => el("div", {class: "card fault"}, el("b", {}, fault.name), ` since ${seconds(fault.from)}, until ${seconds(fault.to)}`,
+      at.map((fault) => el("div", {class: "card fault"}, el("b", {}, fault.name), ` since ${seconds(fault.from, 3)}, until ${seconds(fault.to, 3)}`,
         fault.fault.kind ? ` (${visible(fault.fault.kind)})` : "",
         fault.fault.nodes ? `: ${visible(fault.fault.nodes.join(", "))}` : "",
         fault.fault.clocks ? el("ul", {}, Object.entries(fault.fault.clocks)

@@ -135,7 +135,6 @@ export class Picture {
     this.arrows = story.messages.map((message) => this.arrow(message));
     this.homes = story.operations.map((operation, i) => this.home(operation, i));
     const operations = story.operations.map((operation, i) => this.operation(operation, i));  // their words take room first
-    const sights = this.sights();
     const values = this.values();
     // The labels of the blamed messages take room first.
     const isBlamed = (i) => story.blamed?.includes(story.messages[i].number) ?? false;
@@ -145,7 +144,7 @@ export class Picture {
         svg("line", {y2: 6, class: "hatch"}))),
       ...this.lanes(), ...values, ...this.moments(), ...this.band(), ...this.faults(), ...this.axis(),
       ...messages.map((i) => this.message(story.messages[i], i, isBlamed(i))).filter(Boolean),
-      ...this.lines(), ...sights, ...operations,
+      ...this.lines(), ...operations,
       ...(this.cursor === null ? [] : [svg("line", {class: "cursor", x1: this.x(this.cursor), x2: this.x(this.cursor), y1: HEAD - 24, y2: layout.height})]));
   }
 
@@ -223,10 +222,11 @@ export class Picture {
   // Their numbers above, each as near to its instant as the others leave room.
   moments() {
     const {moments} = this.story;
+    const pitch = Math.min(22, (this.width - 22) / moments.length);
     const places = moments.map(({time}) => this.x(time));
-    for (let i = 1; i < places.length; ++i) places[i] = Math.max(places[i], places[i - 1] + 22);
+    for (let i = 1; i < places.length; ++i) places[i] = Math.max(places[i], places[i - 1] + pitch);
     let limit = this.width - 11;
-    for (let i = places.length - 1; i >= 0; --i, limit -= 22) places[i] = Math.min(places[i], limit);
+    for (let i = places.length - 1; i >= 0; --i, limit -= pitch) places[i] = Math.min(places[i], limit);
     return moments.map((moment, i) => {
       const x = this.x(moment.time);
       // What a node did of its own is on its lane.
@@ -297,26 +297,6 @@ export class Picture {
       this.bursts.slice(1).map(([next], number) => [this.bursts[number][1], next]).filter(([from, to]) => operation.from <= from && to <= operation.to)
         .map(([from, to]) => svg("path", {class: "waits", d: `M${this.x(from)} ${y - tall / 2}H${this.x(to)}`})),
       backing(at, top + 2, wide, bottom - top - 1), words);
-  }
-
-  // What operations saw of one another, between their bars. Each has a place of its own on a bar.
-  sights() {
-    const {operations, sights} = this.story;
-    return sights.map((sight, i) => {
-      const ends = [sight.from, sight.to].map((position) => operations.findIndex((operation) => operation.position === position));
-      if (ends.includes(-1)) return null;
-      const [upper, lower] = ends.toSorted((a, b) => a - b);
-      // Beside one another where the two were open at the same time, else from one to the other.
-      const [a, b] = [operations[upper], operations[lower]];
-      const [from, to] = [Math.max(a.from, b.from), Math.min(a.to, b.to)].map((time) => this.x(time));
-      const share = (i + 1) / (sights.length + 1);
-      const on = (operation) => this.x(operation.from) + share * (this.x(operation.to) - this.x(operation.from));
-      const [x1, x2] = from < to ? [from + share * (to - from), from + share * (to - from)] : [on(a), on(b)];
-      const [y1, y2] = [this.layout.rows[upper].y, this.layout.rows[lower].y - 10];
-      return svg("g", {class: `sight${sight.missed ? " missed" : ""}${this.later(Math.min(a.to, b.to))}`},
-        svg("path", {d: `M${x1} ${y1}L${x2} ${y2}`}),
-        this.label(visible(sight.text), true, x1, y1, x2, y2) ?? svg("title", {}, visible(sight.text)));
-    }).filter(Boolean);
   }
 
   // The line of a message, from (x1, y1) to (reach, y2). Returns null if the picture does not have the message.

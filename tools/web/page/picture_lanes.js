@@ -3,7 +3,6 @@
 const MOST_NODES = 9;   // that are all shown; of more those that take part
 const LINE = 18;        // px of a line of an operation's words
 const MOST_WORDS = 3;   // lines of them
-const SIGHTS = 24;      // px between operations for what they saw of one another
 
 export const GAP = 20;   // px between the words of two operations
 export const HEAD = 50;  // px above the rows, for the moments and the lengths of time
@@ -55,8 +54,8 @@ function clientsOf(story, top, {room, widthOf, wordsOf, extentOf}) {
     return lane.rows.at(-1);
   });
   let y = top;
-  clients.forEach((lane, i) => {
-    y += 24 + Math.max(...lane.rows.map((row) => row.lift + LINE * row.lines.length)) + (i && story.sights.length ? SIGHTS : 0);
+  clients.forEach((lane) => {
+    y += 24 + Math.max(...lane.rows.map((row) => row.lift + LINE * row.lines.length));
     for (const each of [lane, ...lane.rows]) each.y = y;
   });
   return {clients, rows, y};

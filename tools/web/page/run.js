@@ -124,7 +124,7 @@ function facts(run) {
   const again = `gyre replay ${/^[\w@%+=:,./-]+$/.test(stored.directory) ? stored.directory : `'${stored.directory.replaceAll("'", "'\\''")}'`}`;
   const copied = el("span", {role: "status", class: "quiet"});
   const rows = result ? [
-    ["operations", result.operations], ["messages", result.messages], ["virtual time", `${result.virtual_s} s`],
+    ["operations", result.operations], ["messages", result.messages], ["virtual time", `${Number(result.virtual_s?.toFixed(3))} s`],
     ["real time", `${result.wall_s.toFixed(2)} s${result.wall_s > 0 ? `, ${(result.virtual_s / result.wall_s).toFixed(1)}x` : ""}`],
     ["ended", result.reason], ["determinism", `${result.grade}${result.leak ? `: ${result.leak}` : ""}`], ["digest", result.digest ?? "none"],
   ] : [];
@@ -139,7 +139,7 @@ function findings(run) {
   if (!list.length) return null;
   return el("section", {}, el("h2", {}, "Findings about the nodes"), el("ul", {class: "findings"}, list.slice(0, 20).map((finding) =>
     el("li", {class: finding.invalidates ? "bad" : null},
-      el("button", {onclick: () => { run.view?.centre(finding.time, 2e9); run.view?.setCursor(finding.time); }}, seconds(finding.time)),
+      el("button", {onclick: () => { run.view?.centre(finding.time, 2e9); run.view?.setCursor(finding.time); }}, seconds(finding.time, 3)),
       ` ${visible(finding.node)} ${visible(finding.kind)}: `, el("span", {class: "words"}, visible(finding.text))))),
   list.length > 20 ? el("p", {class: "quiet"}, `and ${list.length - 20} more in results.json`) : null);
 }
@@ -170,7 +170,8 @@ const reading = (progress) => {
 // What went wrong in the run, as soon as it is known; nothing where nothing is, or where it cannot be told.
 async function showStory(run, place, told) {
   const valid = run.stored.run?.result?.valid;
-  if (valid === true) replace(place, el("h1", {}, "This run passed all checks."));
+  const {count, "ok-count": ok} = run.stored.results?.stats ?? {};
+  if (valid === true) replace(place, el("h1", {}, `This run passed all checks.${count > 1 ? ` ${ok} of ${count} operations succeeded.` : ""}`));
   if (valid === true || valid === undefined) return false;
   const answer = await told;
   if (answer.error) replace(place, el("p", {class: "problem", role: "alert"}, visible(answer.error.message)));

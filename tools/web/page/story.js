@@ -3,6 +3,7 @@
 // shown, the instant that is looked at, how the picture is spaced, and whether it shows the run that passes.
 import {readAddress, timeFrom, timeText, writeAddress} from "./address.js";
 import {causeElements, passingStory} from "./cause.js";
+import {cycleElement} from "./cycle.js";
 import {el, replace, visible} from "./dom.js";
 import {Picture} from "./picture.js";
 import {eventsOf, aboutFault, aboutLine, aboutMessage, aboutOperation, secondsText} from "./story_events.js";
@@ -30,13 +31,14 @@ export class StoryView {
     this.moments = el("ol", {class: "moments"});
     this.note = el("p", {class: "quiet", id: "faults-note"});
     this.evidence = el("div", {id: "evidence"});
+    this.cycle = el("div", {});
     this.requests = el("div", {});
     this.stage = el("div", {class: "stage"});
     this.bubble = el("div", {class: "bubble", role: "status", hidden: true});
     this.excerpt = el("div", {});
     this.checker = el("pre", {});
     this.strip = new Strip(answer, (failure) => this.choose(failure));
-    this.element = el("section", {id: "story"}, this.tabs, this.headline, this.printed, this.why, this.cause, this.moments, this.note,
+    this.element = el("section", {id: "story"}, this.tabs, this.headline, this.printed, this.why, this.cause, this.cycle, this.moments, this.note,
       this.evidence, this.requests, this.stage, this.excerpt, el("details", {id: "checker"}, el("summary", {}, "Checker output"), this.checker));
     replace(place, this.element);
     this.read();
@@ -82,6 +84,7 @@ export class StoryView {
     this.note.hidden = !story.faults_note;
     replace(this.evidence, (story.evidence ?? []).map(({title, lines}, i) => lines.length === 0 ? el("p", {class: "words"}, visible(title))
       : el("details", {open: i < OPEN_EVIDENCE}, el("summary", {}, visible(title)), el("pre", {class: "log"}, visible(lines.join("\n"))))));
+    replace(this.cycle, cycleElement(story));
     replace(this.requests, waterfallElement(story));
     this.element.classList.toggle("has-requests", this.requests.hasChildNodes());
     replace(this.why, story.shows_why ?? !story.cause?.remedy ? visible(story.why) : "");  // one answer

@@ -94,8 +94,9 @@ class Sweep {
       ++group.count;
       groups.set(outcome.group, group);
     }
-    const sorted = [...groups.entries()].sort(([, a], [, b]) => b.count - a.count);
-    return sorted.map(([name, {first, count}]) => el("div", {class: "anomaly"},
+    const sorted = [...groups.entries()].sort(([, a], [, b]) =>
+      STATES.indexOf(a.first.state) - STATES.indexOf(b.first.state) || b.count - a.count);
+    return sorted.map(([name, {first, count}]) => el("div", {class: `anomaly ${first.state}`},
       el("h3", {}, `${visible(name)}, ${count} ${count === 1 ? "seed" : "seeds"}`),
       el("p", {class: "words"}, `Seed ${this.seedOf(first)}: ${visible(first.text)}`),
       el("button", {onclick: () => this.choose(first)}, `seed ${this.seedOf(first)}`)));

@@ -14,7 +14,7 @@ import signal
 import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import groupby, takewhile
 from pathlib import Path
 
 LABELS = ("Why: ", "Observed: ", "When: ")
@@ -57,12 +57,13 @@ def failing_run(gyre: str, bug: Bug, store: Path) -> Path | None:
 
 
 def answer_of(bisect: list[str]) -> list[str]:
-    """The answer and its evidence. Ctrl-C ends the search for a decision that follows where no cause is named."""
+    """The answer and its evidence. Ctrl-C ends the shrinking that follows where no cause is named."""
     with subprocess.Popen(bisect, stdout=subprocess.PIPE, text=True) as process:
         assert process.stdout is not None
         output = process.stdout
-        paragraphs = (" ".join(line.strip() for line in lines) for is_text, lines in groupby(output, lambda line: line != "\n") if is_text)
-        answer = next((text for text in paragraphs if text.startswith((*LABELS, "No root cause"))), "")
+        lines = takewhile(lambda line: not line.startswith("Visible from"), output)
+        paragraphs = (" ".join(map(str.strip, group)) for is_text, group in groupby(lines, lambda line: line != "\n") if is_text)
+        answer = next((text for text in paragraphs if text.startswith(LABELS)), "")
         said = [answer, next(paragraphs, "")] if answer.startswith(LABELS) else ["nothing"]
         if not answer.startswith(("Why: ", "Observed: ")):
             process.send_signal(signal.SIGINT)

@@ -54,7 +54,7 @@ TEST_CASE("a different failure is neither the same nor a pass") {
   CHECK(gate.IsIn(Failed("invariant-violated", "check.py:12", true)));
   for (const RunSummary& other : {Failed("invariant-violated", "check.py:14"), Failed("exit", "check.py:12")}) {
     CHECK_FALSE(gate.IsIn(other));
-    CHECK_FALSE(gate.IsAbsentFrom(other, Bar::kShowsNothing));
+    CHECK_FALSE(gate.IsAbsentFrom(other));
   }
   gate.is_edited = true;
   CHECK(gate.IsIn(Failed("invariant-violated", "check.py:14")));

@@ -15,18 +15,23 @@
 #include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
 #include "tools/explain/describe.h"
+#include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
-#include "tools/explain/story/flip_words.h"
+#include "tools/explain/story/markdown.h"
 #include "tools/explain/story/report_json.h"
 #include "tools/explain/told_run.h"
 #include "tools/explain/words/outcome.h"
 #include "tools/search/bisector.h"
+#include "tools/search/changes.h"
 #include "tools/search/pauses.h"
 #include "tools/store/recorded.h"
+#include "tools/store/seed_file.h"
 #include "tools/store/store.h"
 
 namespace gyre {
 namespace {
+
+constexpr char kGitBisect[] = "git bisect run sh -c 'make || exit 125; gyre replay --bisect bug.json'";
 
 struct BisectOptions {
   SearchOptions search;
@@ -60,7 +65,7 @@ class BisectRun {
     Bisector bisector(config, &trials, LocateFailure);
     const char* sought = "the cause";
     trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", Counted(trials.runs(), "run"))); };
-    bisector.after_faults = [&](const Change* needed) {
+    bisector.after_faults = [&](const Removal* needed) {
       PrintExperiments(bisector, config, needed, *recorded, &trials);
     };
     const absl::Status status = bisector.FindCause(same_rules ? &recorded->record.result : nullptr);
@@ -72,14 +77,13 @@ class BisectRun {
     }
     if (!status.ok()) return Refuse(status);
     if (bisector.cause().is_elsewhere) console_.Print(Concat("In a shorter run: ", bisector.headline(), "\n\n"));
-    is_decided_by_fault_ = bisector.cause().flip.has_value() && !bisector.cause().blame.has_value();
-    if (!is_decided_by_fault_) PrintCause(bisector.cause());
-    sought = "a decision that makes the run pass";
-    bisector.FindDecision();
-    progress_.Clear();
-    if (!Interrupted() && !bisector.cause().is_elsewhere && !is_decided_by_fault_) {
+    PrintCause(bisector.cause());
+    if (!Interrupted() && !bisector.cause().is_elsewhere && bisector.failure().packets == 0) {
       PrintWhenVisible(config, bisector);
     }
+    sought = "what the failure needs";
+    bisector.FindBounds();
+    progress_.Clear();
     if (!trials.failure().ok()) {
       console_.Complain(Concat("The search ended early: ", trials.failure().message(), "."));
     } else if (Interrupted() || (trials.stopped() && !bisector.cause().blame.has_value())) {
@@ -88,7 +92,7 @@ class BisectRun {
     } else if (trials.stopped()) {
       console_.Print("The time budget cut the search short, so the answer may depend on this machine's load.\n");
     }
-    const std::optional<ExitStatus> end = Conclude(bisector, *recorded, trials);
+    const std::optional<ExitStatus> end = Conclude(bisector, config, *recorded, trials);
     if (!end.has_value()) {
       console_.Print(kSnapshotDiffers);
       uses_snapshots_ = false;
@@ -96,7 +100,7 @@ class BisectRun {
     }
     console_.Print(absl::StrFormat("\n%s, %.1f s\n", Counted(trials.runs(), "run"),
                                    std::chrono::duration<double>(Trials::Clock::now() - start).count()));
-    PrintJson(bisector.cause());
+    PrintEnd(bisector.cause());
     return Interrupted() ? ExitStatus::kInterrupted : Worst(*end, StatusOf(trials.failure()));
   }
 
@@ -110,12 +114,12 @@ class BisectRun {
     if (absl::IsNotFound(cause.status())) return std::nullopt;
     if (!cause.ok()) return Refuse(cause.status());
     failing_run_ = BehindLink(LatestIn(store));
-    PrintJson(*cause);
+    PrintEnd(*cause);
     return ExitStatus::kValid;
   }
 
   // These experiments work for any program, so their results come before the search for a pattern.
-  void PrintExperiments(const Bisector& bisector, const RunConfig& config, const Change* needed,
+  void PrintExperiments(const Bisector& bisector, const RunConfig& config, const Removal* needed,
                         const Recorded& recorded, Trials* trials) {
     progress_.Clear();
     console_.Print(Concat(bisector.failure().failure.anomaly, ": ", bisector.headline(), "\n\n"));
@@ -136,11 +140,15 @@ class BisectRun {
     std::fflush(console_.out);
   }
 
-  void PrintJson(const Cause& cause) const {
+  void PrintEnd(const Cause& cause) const {
+    const bool is_saved = IsSeedFile(line_.positional[0]);
+    console_.Print(Concat("To find the commit, ", is_saved ? "copy the seed file to" : "use `gyre save` to make",
+                          " an untracked bug.json, and run:\n  ", kGitBisect, "\n"));
     if (!line_.options.json) return;
     Json json = CauseReportToJson(cause);
-    const bool has_decision = cause.flip.has_value() && !cause.blame.has_value();
-    json.Set("decision", has_decision ? Json(InWords(cause.flip->decision).what) : Json());
+    json.Set("decision", decision_);
+    json.Set("bounds", bounds_);
+    json.Set("certain_ns", certain_);
     json.Set("window", window_);
     json.Set("failing_run", failing_run_);
     json.Set("passing_run", passing_run_);
@@ -175,53 +183,81 @@ class BisectRun {
       console_.PrintLines(Concat(Painted(Paint::kStrong, Hanging(label, words.why, console_.columns), console_.colour),
                                  "\n\n", Hanging(std::string(label.size(), ' '), words.evidence, console_.columns),
                                  "\n\n"));
-    } else if (!Interrupted()) {
-      console_.Print("No root cause found.\n");
-      console_.Print("Searching for a decision that makes the run pass. Press Ctrl-C to stop.\n\n");
     }
     std::fflush(console_.out);
   }
 
+  // `run` is the directory of the reduced run.
+  void PrintItems(const Bisector& bisector, const std::string& run) {
+    if (const auto told = TellRun(run); told.ok() && !(*told)->stories.empty()) {
+      const Story& story = (*told)->stories[0];
+      console_.Print(Concat(bisector.shrinker() ? "\nIn a shrunk run: " + story.headline.text + "\n" : "", "\n",
+                            MomentsInMarkdown(story)));
+    }
+    std::string lines;
+    for (const ItemBounds& item : bisector.bounds()) {
+      lines += Concat("- ", ToString(item), "\n");
+      bounds_.push_back(Json::ObjectOf({{"time", item.at.ns()},
+                                        {"text", ToString(item)},
+                                        {"min_ns", item.has_low ? Json(item.low.ns()) : Json()},
+                                        {"max_ns", item.has_high ? Json(item.high.ns()) : Json()}}));
+    }
+    if (!lines.empty()) console_.Print(Concat("The run fails if\n", lines, "\n"));
+    if (!bisector.certain().has_value()) return;
+    certain_ = bisector.certain()->to.ns();
+    console_.Print(Concat(CertaintySentence(*bisector.certain()), "\n\n"));
+  }
+
   // Stores the two runs, and the cause with each run that fails by it. Returns nullopt if a snapshot misled the search.
-  std::optional<ExitStatus> Conclude(const Bisector& bisector, const Recorded& recorded, const Trials& trials) {
-    const std::optional<Flip>& flip = bisector.cause().flip;
+  std::optional<ExitStatus> Conclude(const Bisector& bisector, const RunConfig& config, const Recorded& recorded,
+                                     const Trials& trials) {
+    const std::optional<RunPair>& pair = bisector.runs();
+    const std::optional<Shrinker>& shrinker = bisector.shrinker();
     Cause cause = bisector.cause();
     // The files of a run that does something else today say nothing about this cause.
     const std::string given = recorded.record.result.digest == bisector.digest() ? recorded.store : "";
-    if (!flip.has_value()) {
-      console_.Print(Concat("Found no decision that makes the run pass: ", InWords(cause.no_flip), ".\n"));
+    if (!pair.has_value() && !bisector.certain().has_value() && bisector.bounds().empty()) {
+      const bool has_begun = bisector.failure().operations > 0;
+      console_.Print(has_begun ? "Found no cause.\n" : "The run fails before its first operation.\n");
       Keep(cause, given);
       return ExitStatus::kUnknown;
     }
-    if (!cause.blame.has_value() && !is_decided_by_fault_) console_.Print(InWords(*flip));
-    const bool is_given = flip->away == 0 && !flip->cut_short && !given.empty();
+    const bool is_cut = pair.has_value() && pair->cut_short;
+    const bool is_given = !shrinker.has_value() && !is_cut && !given.empty();
+    const RunConfig own = shrinker.has_value() ? shrinker->Result() : is_cut ? pair->failing : config;
     // The search may have tried the failing run only with a shorter time limit, so its digests can be new.
     const auto still_fails = [&](const RunSummary& run) {
       return run.valid == Validity::kInvalid || trials.IsConfirmedBy(run);
     };
     const auto is_as_tried = [&](const RunSummary& run) { return trials.IsConfirmedBy(run); };
-    const absl::StatusOr<std::string> failing = is_given ? given : Store(bisector.runs().failing, still_fails);
-    const absl::StatusOr<std::string> passing = failing.ok() ? Store(bisector.runs().passing, is_as_tried) : failing;
+    const absl::StatusOr<std::string> failing = is_given ? given : Store(own, still_fails);
+    const absl::StatusOr<std::string> passing = failing.ok() && pair ? Store(pair->passing, is_as_tried) : failing;
     if (absl::IsAborted(passing.status())) return std::nullopt;
     if (passing.ok() && cause.blame.has_value()) cause.passing_run = *passing;
-    std::string explained = Keep(cause, given) && !cause.is_elsewhere ? given : "";
+    const bool explains_given = Keep(cause, given) && !cause.is_elsewhere && !shrinker.has_value();
     if (!passing.ok()) {
       console_.Complain(passing.status());
       return ExitStatus::kValid;
     }
-    failing_run_ = *failing;
-    passing_run_ = *passing;
-    const bool is_clean = !cause.blame.has_value() || !cause.blame->others_remain;
-    if (!is_given) console_.Print(Concat("Failing run: ", ShellWord(*failing), "\n"));
-    console_.Print(Concat(is_clean ? "Passing run: " : "Run without this failure: ", ShellWord(*passing),
-                          "\n\nCompare: ", ProgramName(), " diff ", ShellWord(*failing), " ", ShellWord(*passing),
-                          "\n"));
-    if (flip->cut_short) cause.cut_short.reset();
+    if (is_cut) cause.cut_short.reset();
     cause.is_elsewhere = false;
-    if (!is_given && flip->away == 0 && Keep(cause, *failing) && explained.empty()) explained = *failing;
-    if (!explained.empty()) {
-      console_.Print(Concat("Explain: ", ProgramName(), " explain ", ShellWord(explained), "\n"));
+    if (!is_given && !shrinker.has_value()) Keep(cause, *failing);
+    if (shrinker.has_value() && shrinker->has_minimal_faults) {
+      WriteFileAtomically(Concat(*failing, "/", kShrunkFile), "").IgnoreError();
     }
+    if (IsReduced(own)) PrintItems(bisector, *failing);
+    failing_run_ = *failing;
+    if (!is_given) console_.Print(Concat("Failing run: ", ShellWord(*failing), "\n"));
+    if (pair.has_value()) {
+      passing_run_ = *passing;
+      if (!pair->item.empty()) decision_ = pair->item;
+      const bool is_clean = !cause.blame.has_value() || !cause.blame->others_remain;
+      console_.PrintLines(Concat(is_clean ? "Passing run" : "Run without this failure",
+                                 pair->item.empty() ? "" : " without ", pair->item, ": ", ShellWord(*passing),
+                                 "\n\nCompare: ", ProgramName(), " diff ", ShellWord(*failing), " ",
+                                 ShellWord(*passing), "\n"));
+    }
+    console_.Print(Concat("Explain: ", ProgramName(), " explain ", ShellWord(explains_given ? given : *failing), "\n"));
     return ExitStatus::kValid;
   }
 
@@ -252,8 +288,10 @@ class BisectRun {
   bool has_failed_ = false;  // when it was recorded
   StatusLine progress_{console_};
   bool has_tried_pauses_ = false;
-  bool is_decided_by_fault_ = false;
   bool uses_snapshots_ = !line_.options.snapshots.is_off;
+  Json::Array bounds_;
+  Json certain_;
+  Json decision_;
   Json window_;       // a sentence, or null
   Json failing_run_;  // paths, or null
   Json passing_run_;
@@ -268,16 +306,14 @@ const Subcommand<BisectOptions> kBisectCommand(
     {.name = "bisect",
      .words = "[DIR|FILE]",
      .summary = "Find out why a run failed",
-     .about = "Reruns the stored run DIR (default: store/latest) or the seed file FILE without each of its faults, and "
-              "reports which ones the failure needs. It moves the last needed fault, to find the two events between "
-              "which that fault must come. For servers on sockets, that may end the search. "
-              "Otherwise it looks for the root "
-              "cause, and shows that the run passes without it. If there is no clear root cause, it reports when the "
-              "failure became inevitable, and looks for one change, such as a shorter delay, that makes the run pass. "
-              "The passing run is "
-              "stored, and `gyre explain` and `gyre serve` show the result from then on. Exits with 0 if it found a "
-              "cause or such a change, otherwise with 2.",
-     .example = "gyre bisect",
+     .about = "Reruns the stored run DIR (default: store/latest) or the seed file FILE to find the faults that the "
+              "failure needs, and its root cause. For a shrunk run, it also finds the threshold or window of each "
+              "operation, fault and delay, and the moment after which the failure is certain. It shrinks a run for "
+              "which it has no other answer. Exits with 0 if it has an answer, otherwise with 2.\n\n"
+              "To find the commit that introduced the failure, use `git bisect` as in the last two examples.",
+     .example = "gyre shrink; gyre bisect\n"
+                "gyre save store/latest bug.json && git bisect start HEAD v1.0\n"
+                "git bisect run sh -c 'make || exit 125; gyre replay --bisect bug.json'",
      .takes_run = true,
      .most = 1,
      .question = "Which run? Give a run directory or a seed file: gyre bisect store/latest"},

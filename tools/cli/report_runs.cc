@@ -28,11 +28,12 @@ struct TemporaryRun {
 };
 
 // Returns nullopt unless the run passes within `limit` of real time.
-std::optional<TemporaryRun> RunIfPassing(const RunConfig& config, const FailureGate& failure, const std::string& store,
-                                         std::optional<int64_t> watches_code_from, Trials::Clock::duration limit) {
+std::optional<TemporaryRun> RunIfPassing(const RunConfig& config, absl::FunctionRef<bool(const Trial&)> is_passing,
+                                         const std::string& store, std::optional<int64_t> watches_code_from,
+                                         Trials::Clock::duration limit) {
   absl::StatusOr<StoreEntry> entry = StoreEntry::Create(store, config.workload);
   if (!entry.ok()) return std::nullopt;
-  TrialRequest request;
+  TrialRequest request = {.wants_details = true};
   request.run = [&](size_t, const RunConfig&, RunSurroundings given, Json*) -> absl::StatusOr<RunResult> {
     StoredRunOptions options;
     options.decode_valid = true;
@@ -44,9 +45,7 @@ std::optional<TemporaryRun> RunIfPassing(const RunConfig& config, const FailureG
     return std::move(run->result);
   };
   bool passes = false;
-  const auto check = [&](size_t, const Trial& trial) {
-    return passes = failure.IsAbsentFrom(trial.summary, Bar::kShowsNothing);
-  };
+  const auto check = [&](size_t, const Trial& trial) { return passes = is_passing(trial); };
   Trials(JobOptions(), Trials::Clock::now() + limit).RunEach(1, [&](size_t) { return config; }, request, check);
   if (!passes) return std::nullopt;
   absl::StatusOr<std::unique_ptr<ToldRun>> told = TellRun(entry->path());
@@ -81,21 +80,12 @@ absl::Status StoreExperiments(const std::string& directory, const Experiments& e
   return written.ok() ? UpdateStories(directory) : written;
 }
 
-std::string ItemInWords(std::string_view noun, Instant at) {
-  return Concat("the ", EscapeForTerminal(noun), " at ", RoundedTime(at.ns()));
-}
-
-// The last fault, and then the last other steps. Without an operation that shows the failure, a run would pass with the
-// same damage.
-std::vector<const RunStep*> StepsToRemove(const Steps& steps) {
-  std::vector<const RunStep*> chosen;
-  for (auto step = steps.rbegin(); step != steps.rend(); ++step) {
-    if (!step->is_final && !step->is_witness) chosen.push_back(&*step);
-  }
-  const auto fault = std::ranges::find_if(chosen, &RunStep::is_fault);
-  if (fault != chosen.end()) std::rotate(chosen.begin(), fault, fault + 1);
-  chosen.resize(std::min(chosen.size(), kMaxComparedRuns));
-  return chosen;
+// The last fault, and then the last other items.
+std::vector<Removal> ItemsToCompare(std::vector<Removal> items) {
+  const auto fault = std::ranges::find_if(items, [](const Removal& each) { return each.fault.has_value(); });
+  if (fault != items.end()) std::rotate(items.begin(), fault, fault + 1);
+  items.resize(std::min(items.size(), kMaxComparedRuns));
+  return items;
 }
 
 // The comparison of `gyre shrink` has more runs, so it is kept.
@@ -104,7 +94,7 @@ absl::Status StoreFault(const NeededFault& needed, Instant watched, const Eviden
   absl::StatusOr<Experiments> experiments = ReadExperiments(needed.directory);
   if (!experiments.ok() || experiments->without.empty()) {
     if (absl::Status status = RecordStacks(needed.config, watched, needed.directory); !status.ok()) return status;
-    const std::string item = ItemInWords(NemesisOf(needed.removal.left_out).noun, needed.removal.at);
+    const std::string item = ItemName(needed.removal.noun, needed.removal.at);
     experiments = CompareStoredRun(needed.directory, {{&passing, needed.removal.at, item}});
   }
   if (!experiments.ok()) return experiments.status();
@@ -123,16 +113,12 @@ absl::Status AddReportRuns(const Shrinker& shrinker, const std::string& director
   const Trials::Clock::duration limit = 5 * (Trials::Clock::now() - begun) + std::chrono::seconds(5);
   std::vector<TemporaryRun> runs;
   std::vector<PassingRun> passing;
-  for (const RunStep* removed : StepsToRemove(shrinker.steps())) {
-    Steps steps = shrinker.steps();
-    steps.erase(steps.begin() + (removed - shrinker.steps().data()));
-    const Instant at = start + removed->from;
-    std::optional<TemporaryRun> run =
-        RunIfPassing(WithSteps(config, shrinker.trial(), std::move(steps)), shrinker.failure(), store,
-                     runs.empty() ? std::optional(at.ns()) : std::nullopt, limit);
+  for (const Removal& item : ItemsToCompare(RemovalsOf(config, shrinker.trial()))) {
+    const auto passes = [&](const Trial& other) { return PassesWithout(item, config, shrinker.trial(), other); };
+    std::optional<TemporaryRun> run = RunIfPassing(Without(config, item), passes, store,
+                                                   runs.empty() ? std::optional(item.at.ns()) : std::nullopt, limit);
     if (!run.has_value()) continue;
-    const std::string noun = removed->is_fault() ? NemesisOf(removed->acts[0]).noun : removed->name;
-    passing.push_back({run->told->evidence.get(), at, ItemInWords(noun, at)});
+    passing.push_back({run->told->evidence.get(), item.at, ItemName(item.noun, item.at)});
     runs.push_back(*std::move(run));
   }
   const absl::StatusOr<Experiments> experiments = CompareStoredRun(directory, passing);
@@ -143,16 +129,17 @@ std::optional<FailureWindow> ExamineFault(const NeededFault& needed, const std::
                                           absl::Status* stored) {
   // A long run has more sends than gyre records stacks for.
   constexpr Duration kWatchedBefore = Seconds(5);
-  const Change& removal = needed.removal;
-  const Nemesis& nemesis = NemesisOf(removal.left_out);
+  const Removal& removal = needed.removal;
+  const Nemesis& nemesis = NemesisOf(removal.applied);
   const Instant start = removal.at - needed.config.faults[*removal.fault].at;
   const Instant watched = std::max(start, removal.at - kWatchedBefore);
+  const auto passes = [&](const Trial& trial) { return needed.failure.IsAbsentFrom(trial.summary); };
   const std::optional<TemporaryRun> run =
-      RunIfPassing(With(needed.config, {removal}, {0}), needed.failure, store, watched.ns(), std::chrono::hours(1));
+      RunIfPassing(Without(needed.config, removal), passes, store, watched.ns(), std::chrono::hours(1));
   std::optional<FailureWindow> window;
   if (!run.has_value()) return window;
   const Evidence& passing = *run->told->evidence;
-  const FaultSpan span = {removal.at, removal.at, nemesis.name, removal.left_out};
+  const FaultSpan span = {removal.at, removal.at, nemesis.name, removal.applied};
   std::vector<Duration> times;
   // A fault with a crash point waits for a system call, which the stacks show.
   for (const Instant time : CrashPointOf(span.fault) == 0 ? EventTimesOf(passing, span) : std::vector<Instant>()) {

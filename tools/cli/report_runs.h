@@ -7,6 +7,7 @@
 
 #include "tools/explain/story/experiments.h"
 #include "tools/search/cause/cause.h"
+#include "tools/search/removals.h"
 #include "tools/search/shrinker.h"
 
 namespace gyre {
@@ -17,7 +18,7 @@ absl::Status AddReportRuns(const Shrinker& shrinker, const std::string& director
 
 struct NeededFault {
   const RunConfig& config;  // of the failing run
-  const Change& removal;
+  const Removal& removal;
   FailureGate failure;
   std::string directory;  // of the failing run; empty if it is not stored
 };

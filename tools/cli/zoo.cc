@@ -17,7 +17,6 @@
 #include "tools/explain/describe.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
-#include "tools/explain/story/flip_words.h"
 #include "tools/resolve/provenance.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/seed_range.h"
@@ -219,7 +218,7 @@ class Zoo {
     Trials bisecting(options_.search);
     Bisector bisector(shrinker.Result(), &bisecting, LocateFailure);
     const absl::Status status = bisector.FindCause();
-    if (status.ok()) bisector.FindDecision();
+    if (status.ok()) bisector.FindBounds();
     failed_ = failed_ || !bisecting.failure().ok();
     const std::string flip = !bisecting.failure().ok() ? NoResult(bisecting)
                              : status.ok()             ? Flipped(bisector)
@@ -231,15 +230,10 @@ class Zoo {
   // The decision, or why there is none.
   std::string Flipped(const Bisector& bisector) {
     const Cause& cause = bisector.cause();
-    if (!cause.flip.has_value()) return Concat("nothing: ", InWords(cause.no_flip));
-    (cause.flip->away == 0 ? single_ : near_) += 1;
-    if (cause.blame.has_value()) {
-      const std::string why = InWords(cause).why;
-      return why.substr(0, why.rfind('.'));
-    }
-    const ChangeWords words = InWords(cause.flip->decision);
-    const std::string away = cause.flip->away == 0 ? "" : Concat(cause.flip->away, " away: ");
-    return Concat(away, words.what, ": ", words.was, ", not ", words.becomes);
+    if (!bisector.runs().has_value()) return "only the operations that show the failure";
+    ++single_;
+    const std::string why = InWords(cause).why;
+    return cause.blame.has_value() ? why.substr(0, why.rfind('.')) : bisector.runs()->item;
   }
 
   // Keeps the small run as a seed file, if asked.
@@ -271,8 +265,7 @@ class Zoo {
       text +=
           Concat("\nshrunk to a median of ", Median(sizes_), " operations and faults, at worst ",
                  *std::max_element(sizes_.begin(), sizes_.end()), ", in a median of ", Median(shrink_seconds_), " s");
-      text += Concat("\nbisected to one decision: ", single_ + near_, ", ", near_,
-                     " of them in a nearby run; no decision found: ", sizes_.size() - single_ - near_);
+      text += Concat("\nbisected to a cause or a needed item: ", single_, " of ", sizes_.size());
     }
     if (acquitted_ > 0) text += Concat("\nno false alarm in ", acquitted_, " runs of correct nodes");
     return text + "\n";
@@ -288,7 +281,6 @@ class Zoo {
   size_t convicted_ = 0;
   size_t acquitted_ = 0;  // runs of right nodes
   size_t single_ = 0;
-  size_t near_ = 0;
   std::vector<uint64_t> needed_;  // seeds until the conviction, of each bug and round
   std::vector<uint64_t> sizes_;
   std::vector<uint64_t> shrink_seconds_;

@@ -10,6 +10,9 @@
 #include "tools/base/decimal.h"
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
+#include "tools/base/time_words.h"
+#include "tools/explain/story/evidence.h"
+#include "tools/search/removals.h"
 #include "tools/store/store.h"
 
 namespace gyre {
@@ -23,6 +26,29 @@ std::string ToString(const RunSize& size) {
   if (size.switches > 0) text += Concat(", ", Counted(size.switches, "thread switch", "thread switches"));
   if (size.pauses > 0) text += Concat(", ", Counted(size.pauses, "pause"));
   return Concat(text, ", ", FormatDuration(Milliseconds((size.time.ns() + 999'999) / 1'000'000), Seconds(1)), " s");
+}
+
+std::string ToString(const ItemBounds& item) {
+  const std::string low = LengthInWords(item.low);
+  const std::string high = LengthInWords(item.high);
+  const std::string range = item.has_low && item.has_high ? Concat(low, " to ", high)
+                            : item.has_low                ? Concat("at least ", low)
+                            : item.has_high               ? Concat("at most ", high)
+                                                          : Concat(low, " or ", high);
+  return Concat(ItemName(item.noun, item.at), item.after.empty() ? " lasts " : " comes ", range,
+                item.after.empty() ? "" : " after the ", EscapeForTerminal(item.after),
+                item.has_high  ? ""
+                : item.has_low ? Concat(" (tried up to ", high, ")")
+                               : " (no bound found)");
+}
+
+std::string CertaintySentence(const TurningPoint& turn) {
+  const std::string all = Concat("all ", turn.fail_after.of, " reruns with new random timing");
+  if (turn.from == turn.to) return Concat("These operations and faults make the failure certain: ", all, " fail.");
+  const int decimals = turn.to - turn.from < Milliseconds(1) ? 6 : 3;
+  return Concat("The failure is certain after ", RoundedTime(turn.to.ns(), decimals), ": ", all,
+                " from there on fail. From ", RoundedTime(turn.from.ns(), decimals), " on, ", turn.fail_before.count,
+                " of ", turn.fail_before.of, " fail.");
 }
 
 std::string AdviceToContinue(const std::string& run, const std::string& store, const SearchOptions& options) {

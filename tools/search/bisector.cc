@@ -1,26 +1,4 @@
-// How the decision is found. Keys do not count anything, so any set of decisions of one run can be forced upon another.
-//
-// 0. Each fault is left out in turn. For servers on sockets and test commands, a needed fault ends the search: their
-//    runs are expensive, and the inquiry's patterns know nothing about their traffic.
-// 1. The inquiry (inquiry.h) looks for a cause that can be named. Its remedy is the decision. The rest is for failures
-//    that have none.
-// 2. From the turning point backwards, or else from the failure, one thing at a time is decided otherwise, with all
-//    else as it was: a message between nodes is lost, or delivered; a thread has its turn; a service answers from the
-//    newest; a fault does not happen. The first that makes the run pass is taken. While an operation that shows the
-//    failure is under way, it must not do so by keeping that from its answer: a run in which nobody reads passes too.
-// 3. A fault that does not happen, if that search did not come to it.
-// 4. Between a run that fails and one that passes, which differ in a list of decisions, lie those that take the first k
-//    from the one that passes and the rest from the one that fails: the first of them fails, the last passes, so
-//    somewhere a run that fails stands beside one that passes. That is a decision that flips the verdict, though of a
-//    run on the way and not of the one that was given. The run that passes is a rerun from just before the turning
-//    point, and Minimize finds some of its decisions of which none can be left out.
-// 5. An operation that is not invoked.
-// 6. On the way to the run without any fault and operation: there is nothing nearer for a node that is wrong whatever
-//    is decided, and the way always has an end, but that of a failure without any operation.
-//
-// All runs end soon after the failure was seen, if they fail so too: most of a run may come after it. Each search has a
-// share of the time. What is found is asked how sure it is: chance is drawn anew after the decision, with it as it was,
-// and otherwise.
+// The steps are in docs/internals/search.md. Each has a share of the time.
 #include "sim/base/concat.h"
 #include "tools/search/bisector.h"
 
@@ -28,28 +6,12 @@
 #include <utility>
 
 #include "tools/run/run.h"
+#include "tools/search/changes.h"
 #include "tools/search/inquiry.h"
 #include "tools/search/minimize.h"
 
 namespace gyre {
 namespace {
-
-constexpr size_t kRerunsToSearch = 20;
-constexpr size_t kRerunsToBeSure = 30;
-constexpr uint64_t kPassingRuns = 3;  // whose differences are looked at
-constexpr size_t kSingleOperations = 60;
-constexpr size_t kNearestChanges = 60;
-
-std::vector<size_t> FirstOf(size_t count) {
-  std::vector<size_t> first(count);
-  for (size_t i = 0; i < count; ++i) first[i] = i;
-  return first;
-}
-
-std::vector<size_t> WithoutPlace(std::vector<size_t> places, size_t i) {
-  places.erase(places.begin() + static_cast<std::ptrdiff_t>(i));
-  return places;
-}
 
 // Whether `part`, found in the beginning of a history, is the anomaly `whole` of all of it: of the same object, and, as
 // a message that is missing there may only be late, of the same message.
@@ -115,9 +77,10 @@ absl::Status Bisector::FindCause(const RunSummary* recorded) {
   headline_ = trial_.first.headline;
   const bool is_stack =
       trial_.summary.packets > 0 || HasContainers(config_.nodes) || trial_.summary.failure.anomaly == "command-failed";
-  trials_->BeginPhase(is_stack ? 1 : 0.2);
-  FindNeededFaults(is_stack);
-  if (cause_.flip.has_value()) return absl::OkStatus();
+  trials_->BeginPhase(is_stack ? 0.7 : 0.2);
+  FindNeededFaults();
+  // The runs of a stack are expensive, and the inquiry's patterns know nothing about its traffic.
+  if (is_stack) return absl::OkStatus();
   FindWitnesses();
   trials_->BeginPhase(0.25);
   const Instant given = trial_.first.shown;
@@ -134,16 +97,16 @@ absl::Status Bisector::FindCause(const RunSummary* recorded) {
   std::vector<FaultNeed> faults = std::move(cause_.faults);
   cause_ = inquiry.Find();
   cause_.faults = std::move(faults);
+  if (IsReduced(config_) && !cause_.blame.has_value()) cause_.turning_point.reset();  // FindBounds answers that
   trials_->BeginPhase(1);
   // Faults end at the cut, so from there on the short run is not the given one.
   const bool is_behind_cut = config_.time_limit < time_limit_ && cause_.blame.has_value() &&
                              LastToldBy(*cause_.blame) >= trial_.main_start + config_.time_limit;
   if (cause_.blame.has_value()) {
-    Keep({{{}, std::nullopt, cause_.blame->changed.sent}}, {config_, inquiry.passing()});
-    cause_.flip->cut_short = is_behind_cut;
+    runs_ = {config_, inquiry.passing(), "", is_behind_cut};
     if (!is_behind_cut) Lengthen();
   }
-  if (cause_.flip.has_value() ? cause_.flip->cut_short : is_late && config_.time_limit < time_limit_) {
+  if (cause_.blame.has_value() ? runs_->cut_short : is_late && config_.time_limit < time_limit_) {
     cause_.cut_short = trial_.main_start + config_.time_limit;
     cause_.is_elsewhere = is_behind_cut || (!is_late && trial_.first.shown < given);
     if (cause_.is_elsewhere) headline_ = trial_.first.headline;
@@ -151,91 +114,66 @@ absl::Status Bisector::FindCause(const RunSummary* recorded) {
   return absl::OkStatus();
 }
 
-// Tests the last faults first, in case time runs out. With `is_enough`, a needed fault becomes the flip.
-void Bisector::FindNeededFaults(bool is_enough) {
+// Tests the last faults first, in case time runs out.
+void Bisector::FindNeededFaults() {
   cause_.anomaly = trial_.summary.failure.anomaly;
   cause_.subject = trial_.first.subject;
-  Changes changes = BeginningsLeftOut(config_, trial_);
+  std::vector<Removal> faults = RemovalsOf(config_, trial_);
   const Instant end = std::min(trial_.first.shown, Instant() + trial_.summary.virtual_time);
-  std::erase_if(changes, [&](const Change& each) { return each.at > end || !FindNemesisAct(each.left_out.f); });
-  std::reverse(changes.begin(), changes.end());
-  for (const Change& change : changes) {
-    const NemesisAct& act = *FindNemesisAct(change.left_out.f);
-    const std::string targets = act.words(change.left_out);
-    cause_.faults.push_back({change.at, Concat(NemesisOf(act).name, targets.empty() ? "" : ": ", targets)});
+  std::erase_if(faults, [&](const Removal& each) { return each.at > end || !each.fault.has_value(); });
+  for (const Removal& fault : faults) {
+    const NemesisAct& act = *FindNemesisAct(fault.applied.f);
+    const std::string targets = act.words(fault.applied);
+    cause_.faults.push_back({fault.at, Concat(NemesisOf(act).name, targets.empty() ? "" : ": ", targets)});
   }
-  const auto without = [&](size_t i) { return With(config_, changes, {i}); };
-  const Change* needed = nullptr;
-  for (const Trials::Numbered& run : trials_->All(changes.size(), without)) {
-    const RunSummary& summary = run.trial.summary;
-    const bool passes = Reaches(Bar::kPasses, summary);
-    cause_.faults[run.number].without = passes                               ? FaultNeed::kPasses
-                                        : Sought().AtAnyTime().IsIn(summary) ? FaultNeed::kFails
-                                                                             : FaultNeed::kDiffers;
-    if (passes && (needed == nullptr || needed->at < changes[run.number].at)) needed = &changes[run.number];
-    if (passes && is_enough) Keep({changes[run.number]}, {config_, without(run.number)});
-  }
+  const Removal* needed = nullptr;
+  const auto receive = [&](size_t i, const Trial& run) {
+    const bool passes = PassesWithout(faults[i], config_, trial_, run);
+    cause_.faults[i].without = passes                                   ? FaultNeed::kPasses
+                               : Sought().AtAnyTime().IsIn(run.summary) ? FaultNeed::kFails
+                                                                        : FaultNeed::kDiffers;
+    if (passes && (needed == nullptr || &faults[i] < needed)) needed = &faults[i];
+    return false;
+  };
+  const auto without = [&](size_t i) { return Without(config_, faults[i]); };
+  trials_->RunEach(faults.size(), without, {.wants_details = true}, receive);
+  if (needed != nullptr) runs_ = {config_, Without(config_, *needed), ItemName(needed->noun, needed->at)};
   std::reverse(cause_.faults.begin(), cause_.faults.end());
-  trials_->BeginPhase(is_enough ? 1 : 0.5);
+  trials_->BeginPhase(0.5);
   after_faults(needed);
 }
 
-void Bisector::FindDecision() {
-  if (cause_.flip.has_value()) return;
-  const auto begin = [&](double share) {
-    trials_->BeginPhase(share);
-    return !cause_.flip.has_value();
-  };
-  const std::optional<TurningPoint>& turn = cause_.turning_point;
-  if (begin(0.6) && !cause_.needs_no_luck()) FindNearest(turn.has_value() ? turn->to : shown_);
-  if (begin(0.3)) FindOneOf(FaultsLeftOut(config_, trial_), Bar::kPasses);
-  if (begin(0.5) && turn.has_value()) FindByPassingRuns();
-  // Among many operations, a program that is wrong all the time fails without any single one.
-  if (begin(0.5) && (!cause_.needs_no_luck() || trial_.summary.operations <= kSingleOperations)) FindByOperation();
+bool Bisector::ShrinkGiven() {
+  trials_->BeginPhase(0.7);
+  if (shrinker_.emplace(config_, trials_).Begin().ok()) {
+    shrinker_->Shrink();
+    config_ = shrinker_->Result();
+  }
   trials_->BeginPhase(1);
-  if (!cause_.flip.has_value()) {
-    Changes all = FaultsLeftOut(config_, trial_);
-    const Changes operations = OperationsLeftOut(trial_);
-    all.insert(all.end(), operations.begin(), operations.end());
-    std::stable_sort(all.begin(), all.end(), [](const Change& a, const Change& b) { return a.at < b.at; });
-    FindOnTheWay(all, Bar::kShowsNothing);
+  if (!IsReduced(config_)) shrinker_.reset();
+  return shrinker_.has_value();
+}
+
+void Bisector::FindBounds() {
+  trials_->BeginPhase(1);
+  config_.time_limit = time_limit_;
+  if (trials_->stopped() || trial_.summary.operations == 0) return;
+  if (!IsReduced(config_) && (runs_.has_value() || !ShrinkGiven())) return;
+  const absl::StatusOr<Trial> run = trials_->Once(config_);
+  if (!run.ok() || run->summary.valid != Validity::kInvalid) return;
+  std::vector<Removal> items = RemovalsOf(config_, *run);
+  // That the failure needs its operations says least.
+  std::stable_partition(items.begin(), items.end(),
+                        [](const Removal& each) { return each.decision.kind != kOperationKind; });
+  for (size_t i = 0; i < std::min(items.size(), kFewItems) && !runs_.has_value(); ++i) {
+    const absl::StatusOr<Trial> other = trials_->Once(Without(config_, items[i]));
+    if (!other.ok() || !PassesWithout(items[i], config_, *run, *other)) continue;
+    runs_ = {config_, Without(config_, items[i]), ItemName(items[i].noun, items[i].at)};
   }
-  if (cause_.flip.has_value()) {
-    AskHowSure();
-    Lengthen();
-  } else if (cause_.no_flip == NoFlip::kNoTime && !trials_->failure().ok()) {
-    cause_.no_flip = NoFlip::kRunWithoutResult;
-  }
-}
-
-Reruns Bisector::Rerun(const RunConfig& base, Instant from, size_t times) const {
-  Reruns reruns;
-  reruns.from = from;
-  const auto reseeded = [&](size_t i) { return Reseeded(base, trial_, from, config_.seed + 1000 + i); };
-  for (const auto& [number, run] : trials_->All(times, reseeded)) {
-    ++reruns.tried;
-    if (run.summary.valid == Validity::kInvalid && !Reaches(Bar::kPasses, run.summary)) ++reruns.failed;
-  }
-  return reruns;
-}
-
-// A seed, at least `first`, with which the rerun from that instant on passes.
-std::optional<uint64_t> Bisector::PassingSeed(Instant from, size_t times, uint64_t first) const {
-  const std::optional<size_t> found = FirstThatReaches(
-      Bar::kPasses, times, [&](size_t i) { return Reseeded(config_, trial_, from, first + i); });
-  if (!found.has_value()) return std::nullopt;
-  return first + *found;
-}
-
-std::optional<size_t> Bisector::FirstThatReaches(Bar bar, size_t count,
-                                                 absl::FunctionRef<RunConfig(size_t i)> make) const {
-  return trials_->First(count, make, [&](const Trial& run) { return Reaches(bar, run.summary); });
-}
-
-// Of one run; nothing when there is no more time.
-std::optional<RunSummary> Bisector::Summary(const RunConfig& config) const {
-  std::vector<Trials::Numbered> one = trials_->All(1, [&](size_t) { return config; });
-  return one.empty() ? std::nullopt : std::optional(std::move(one[0].trial.summary));
+  trials_->BeginPhase(0.7);
+  bounds_ = FindItemBounds(config_, *run, trials_);
+  trials_->BeginPhase(1);
+  certain_ = FindCertainMoment(config_, *run, trials_);
 }
 
 // The operations that show the earliest anomaly and that were answered. The run is cut short behind them, so that
@@ -294,7 +232,9 @@ void Bisector::CutAfterLastWitness() {
 void Bisector::HalveTime() {
   constexpr size_t kProbes = 3;
   constexpr Duration kPrecision = Milliseconds(10);
-  if (witnesses_.empty() || Rerun(config_, trial_.main_start, kProbes).failed < kProbes) return;
+  const auto probe = [&](size_t i) { return Reseeded(config_, trial_, trial_.main_start, config_.seed + 1000 + i); };
+  const auto passes = [](const Trial& run) { return run.summary.valid != Validity::kInvalid; };
+  if (witnesses_.empty() || trials_->First(kProbes, probe, passes).has_value()) return;
   const auto fails = [&](int64_t ns) { return trials_->stopped() ? std::nullopt : std::optional(EndAt(Duration(ns))); };
   // Short runs are cheap, and frequent failures come early.
   FindBoundary({0, config_.time_limit.ns()}, fails, {.step = kPrecision.ns(), .descent = 8});
@@ -303,147 +243,11 @@ void Bisector::HalveTime() {
 // The two runs that were found take as long as the given one did, unless the one that passes would fail later on.
 void Bisector::Lengthen() {
   if (config_.time_limit == time_limit_) return;
-  RunConfig passing = runs_.passing;
+  RunConfig passing = runs_->passing;
   passing.time_limit = time_limit_;
   const absl::StatusOr<Trial> trial = trials_->Once(passing);
-  cause_.flip->cut_short =
-      !trial.ok() || !Reaches(cause_.flip->nothing_seen ? Bar::kShowsNothing : Bar::kPasses, trial->summary);
-  if (cause_.flip->cut_short) return;
-  runs_.passing = std::move(passing);
-  runs_.failing.time_limit = time_limit_;
-}
-
-// Whether one of them is under way.
-bool Bisector::IsWitnessUnderWay(Instant at) const {
-  return std::any_of(witnesses_.begin(), witnesses_.end(), [&](const TakenDecision& witness) {
-    return witness.decision.at <= at.ns() && at.ns() <= AnsweredAt(witness);
-  });
-}
-
-// Whether they are answered in that run too, with success if they had any.
-bool Bisector::AnswersWitnesses(const RunConfig& config) const {
-  const absl::StatusOr<Trial> trial = trials_->Once(config);
-  if (!trial.ok()) return false;
-  return std::all_of(witnesses_.begin(), witnesses_.end(), [&](const TakenDecision& witness) {
-    return std::any_of(trial->decisions.begin(), trial->decisions.end(), [&](const TakenDecision& named) {
-      const bool is_same = named.decision.kind == kOperationKind && named.decision.key == witness.decision.key;
-      return is_same && AnsweredAt(named) >= 0 &&
-             (named.operation->end == OpType::kOk || witness.operation->end != OpType::kOk);
-    });
-  });
-}
-
-// The nearest counts.
-void Bisector::Keep(Flip flip, RunPair runs) {
-  if (cause_.flip.has_value() && flip.away >= cause_.flip->away) return;
-  cause_.flip = std::move(flip);
-  runs_ = std::move(runs);
-}
-
-// Whether one of the changes, alone, makes the run pass.
-bool Bisector::FindOneOf(const Changes& changes, Bar bar) {
-  const std::optional<size_t> found = FirstThatReaches(
-      bar, changes.size(), [&](size_t i) { return With(config_, changes, {i}); });
-  if (!found.has_value()) return false;
-  Keep({changes[*found], 0, bar != Bar::kPasses}, {config_, With(config_, changes, {*found})});
-  return true;
-}
-
-// What is decided at that instant or before it, the last first.
-void Bisector::FindNearest(Instant from) {
-  Changes changes = ChanceOtherwise(config_, trial_);
-  const Changes faults = BeginningsLeftOut(config_, trial_);
-  changes.insert(changes.end(), faults.begin(), faults.end());
-  std::erase_if(changes, [&](const Change& change) { return change.at > from; });
-  std::stable_sort(changes.begin(), changes.end(), [](const Change& a, const Change& b) { return a.at > b.at; });
-  if (changes.size() > kNearestChanges) changes.resize(kNearestChanges);
-  const auto with = [&](size_t i) { return With(config_, changes, {i}); };
-  for (size_t begin = 0; begin < changes.size(); ++begin) {
-    const std::optional<size_t> found =
-        FirstThatReaches(Bar::kPasses, changes.size() - begin, [&](size_t i) { return with(begin + i); });
-    if (!found.has_value()) return;
-    begin += *found;
-    if (IsWitnessUnderWay(changes[begin].at) && !AnswersWitnesses(with(begin))) continue;
-    return Keep({changes[begin]}, {config_, with(begin)});
-  }
-}
-
-void Bisector::FindByPassingRuns() {
-  uint64_t seed = config_.seed + 1;
-  for (uint64_t i = 0; i < kPassingRuns && !trials_->stopped(); ++i) {
-    const std::optional<uint64_t> found = PassingSeed(cause_.turning_point->from, kRerunsToBeSure, seed);
-    if (!found.has_value()) return;
-    seed = *found + 1;
-    const absl::StatusOr<Trial> passing =
-        trials_->Once(Reseeded(config_, trial_, cause_.turning_point->from, *found));
-    if (!passing.ok()) return;
-    FindOnTheWay(DifferencesByChance(trial_, *passing), Bar::kPasses);
-    if (cause_.flip.has_value() && cause_.flip->away == 0) return;
-  }
-}
-
-// The changes, all together, make the run pass. The first k of them: for some k it fails, and with one more it passes.
-void Bisector::FindOnTheWay(const Changes& changes, Bar bar) {
-  if (changes.empty()) {
-    cause_.no_flip = NoFlip::kNothingToChange;
-    return;
-  }
-  const auto try_first = [&](size_t count) { return Summary(With(config_, changes, FirstOf(count))); };
-  const std::optional<RunSummary> end = try_first(changes.size());
-  if (!end.has_value()) return;
-  if (!Reaches(bar, *end)) {
-    // A client whose long operation is left out has time for operations that the given run lacks.
-    cause_.no_flip = end->operations > 0 ? NoFlip::kOtherFailure : NoFlip::kFailsAnyway;
-    return;
-  }
-  bool alike = true;  // the run with the first `fails` fails as the one that was given
-  const Boundary found = FindBoundary({0, std::ssize(changes)}, [&](int64_t count) -> std::optional<bool> {
-    const std::optional<RunSummary> run = try_first(static_cast<size_t>(count));
-    if (!run.has_value()) return std::nullopt;
-    if (!Reaches(bar, *run)) alike = Sought().IsIn(*run);
-    return Reaches(bar, *run);
-  });
-  const auto fails = static_cast<size_t>(found.below);
-  const auto passing = static_cast<size_t>(found.from);
-  if (passing > fails + 1) return;
-  if (!alike) {
-    cause_.no_flip = NoFlip::kOtherFailure;
-  } else {
-    Keep({changes[fails], fails, bar != Bar::kPasses},
-         {With(config_, changes, FirstOf(fails)), With(config_, changes, FirstOf(passing))});
-  }
-  if (passing == 1 || bar != Bar::kPasses) return;
-  FindAmong(changes, Minimize(passing, [&](size_t count, const std::function<Remaining(size_t)>& make) {
-              return FirstThatReaches(
-                  Bar::kPasses, count, [&](size_t i) { return With(config_, changes, make(i)); });
-            }));
-}
-
-// Of changes that together make the run pass, one without which it fails as it did: the last such.
-void Bisector::FindAmong(const Changes& changes, std::vector<size_t> needed) {
-  const size_t count = needed.size();
-  if (count == 0 || (cause_.flip.has_value() && cause_.flip->away < count)) return;
-  const auto without = [&](size_t i) { return WithoutPlace(needed, count - 1 - i); };
-  const std::optional<size_t> found = trials_->First(
-      count, [&](size_t i) { return With(config_, changes, without(i)); },
-      [&](const Trial& run) { return Sought().IsIn(run.summary); });
-  if (!found.has_value()) return;
-  Keep({changes[needed[count - 1 - *found]], count - 1},
-       {With(config_, changes, without(*found)), With(config_, changes, needed)});
-}
-
-// The last ones first. Without its one read a run is unknown: nothing is found wrong all the same, but that says less.
-void Bisector::FindByOperation() {
-  Changes changes = OperationsLeftOut(trial_);
-  std::reverse(changes.begin(), changes.end());
-  if (changes.size() > kSingleOperations) changes.resize(kSingleOperations);
-  if (!FindOneOf(changes, Bar::kPasses)) FindOneOf(changes, Bar::kShowsNothing);
-}
-
-void Bisector::AskHowSure() {
-  const Instant after = cause_.flip->decision.at + Nanoseconds(1);
-  cause_.flip->after_failing = Rerun(runs_.failing, after, kRerunsToSearch);
-  cause_.flip->after_passing = Rerun(runs_.passing, after, kRerunsToSearch);
+  runs_->cut_short = !trial.ok() || !Sought().IsAbsentFrom(trial->summary);
+  if (!runs_->cut_short) runs_->passing.time_limit = runs_->failing.time_limit = time_limit_;
 }
 
 }  // namespace gyre

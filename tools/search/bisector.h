@@ -1,5 +1,4 @@
-// Bisector: what made a run fail. Its cause, where one can be named, and the one decision that turns the run into one
-// that passes. One thread.
+// Bisector: finds the faults that a failure needs, its root cause, and the bounds of its items. One thread.
 #pragma once
 
 #include <cstdint>
@@ -9,15 +8,19 @@
 
 #include "absl/status/status.h"
 #include "tools/search/cause/cause.h"
-#include "tools/search/changes.h"
+#include "tools/search/item_bounds.h"
+#include "tools/search/removals.h"
+#include "tools/search/shrinker.h"
 #include "tools/search/trials.h"
 
 namespace gyre {
 
-// The two runs of a flip, or of a blame and its remedy.
+// Two runs that differ by one item, or by the remedy of a blame.
 struct RunPair {
   RunConfig failing;
   RunConfig passing;
+  std::string item = {};   // empty for a remedy
+  bool cut_short = false;  // both runs end soon after the failure, earlier than the given run
 };
 
 class Bisector {
@@ -28,15 +31,19 @@ class Bisector {
   // An error when the run cannot be done, or does not fail. What is not known when time is over is left empty.
   // If it was `recorded` as a failure, it must fail as it did then: else the error is aborted.
   absl::Status FindCause(const RunSummary* recorded = nullptr);
-  // Searches for a flip, unless the cause has brought one. REQUIRES: FindCause has succeeded.
-  void FindDecision();
+  // Finds the bounds of the items. A large run is shrunk first, unless FindCause has explained it.
+  // REQUIRES: FindCause has succeeded.
+  void FindBounds();
 
   // Called during FindCause, with the last fault without which the run passes, or with nullptr.
-  std::function<void(const Change* needed)> after_faults = [](const Change*) {};
+  std::function<void(const Removal* needed)> after_faults = [](const Removal*) {};
 
   const Cause& cause() const { return cause_; }
-  // REQUIRES: the cause has a flip.
-  const RunPair& runs() const { return runs_; }
+  const std::optional<RunPair>& runs() const { return runs_; }
+  // If FindBounds has shrunk the run, `runs`, `bounds` and `certain` describe its result.
+  const std::optional<Shrinker>& shrinker() const { return shrinker_; }
+  const std::vector<ItemBounds>& bounds() const { return bounds_; }
+  const std::optional<TurningPoint>& certain() const { return certain_; }
   const RunSummary& failure() const { return trial_.summary; }
   // The failure that is explained, in a sentence that is safe for a terminal.
   const std::string& headline() const { return headline_; }
@@ -48,28 +55,14 @@ class Bisector {
 
  private:
   FailureGate Sought() const { return FailureGate::Of(trial_.summary); }
-  bool Reaches(Bar bar, const RunSummary& run) const { return Sought().IsAbsentFrom(run, bar); }
-  std::optional<size_t> FirstThatReaches(Bar bar, size_t count, absl::FunctionRef<RunConfig(size_t i)> make) const;
-  Reruns Rerun(const RunConfig& base, Instant from, size_t times) const;
-  std::optional<uint64_t> PassingSeed(Instant from, size_t times, uint64_t first) const;
-  std::optional<RunSummary> Summary(const RunConfig& config) const;
-  void FindNeededFaults(bool is_enough);
+  void FindNeededFaults();
+  bool ShrinkGiven();
   void FindWitnesses();
   bool EndAt(Duration time_limit);
   void CutShort();
   void CutAfterLastWitness();
   void HalveTime();
   void Lengthen();
-  bool IsWitnessUnderWay(Instant at) const;
-  bool AnswersWitnesses(const RunConfig& config) const;
-  void FindNearest(Instant from);
-  bool FindOneOf(const Changes& changes, Bar bar);
-  void FindByPassingRuns();
-  void FindByOperation();
-  void FindOnTheWay(const Changes& changes, Bar bar);
-  void FindAmong(const Changes& changes, std::vector<size_t> needed);
-  void Keep(Flip flip, RunPair runs);
-  void AskHowSure();
 
   RunConfig config_;
   const Duration time_limit_;  // of the run that was given
@@ -83,7 +76,10 @@ class Bisector {
   std::shared_ptr<const History> history_;
   FirstFailure location_;
   Cause cause_;
-  RunPair runs_;
+  std::optional<RunPair> runs_;
+  std::optional<Shrinker> shrinker_;
+  std::vector<ItemBounds> bounds_;
+  std::optional<TurningPoint> certain_;
 };
 
 // The position in a history from which on its first anomaly of that kind can be seen: every beginning of the history

@@ -12,49 +12,6 @@
 #include "workloads/scripts.h"
 
 namespace gyre {
-namespace {
-
-constexpr char kLoss[] = "loss";
-
-// What became of a message, or what was drawn of threads and services.
-struct Drawn {
-  bool lost = false;
-  bool of_client = false;
-  int64_t value = 0;  // delay, the thread's place in its queue, instructions until it is preempted, a state's age
-  std::string what = {};
-  int64_t at = 0;
-};
-using AllDrawn = std::map<std::pair<std::string, std::string>, Drawn>;  // by kind (a message's is delay) and key
-
-AllDrawn DrawnIn(const Trial& trial) {
-  AllDrawn fates;
-  for (const TakenDecision& named : trial.decisions) {
-    const Decision& decision = named.decision;
-    if (!IsChance(decision)) continue;
-    const bool lost = decision.kind == kLoss;
-    Drawn& fate = fates[{lost ? kDelay : decision.kind, decision.key}];
-    fate = {lost, named.of_client, lost ? 0 : decision.value, named.message, decision.at};
-  }
-  return fates;
-}
-
-std::vector<Decision> Overrides(const std::string& kind, const std::string& key, const Drawn& fate) {
-  if (kind != kDelay) return {{kind, key, fate.value, 0}};
-  if (fate.lost) return {{kLoss, key, 1, 0}};
-  return {{kLoss, key, 0, 0}, {kDelay, key, fate.value, 0}};
-}
-
-Change ChangeOf(const std::string& kind, const std::string& key, const Drawn& from, const Drawn& to, int64_t at) {
-  return {Overrides(kind, key, to), std::nullopt, Instant(at), kind, from.what, Instant(from.at),
-          {from.value, from.lost}, {to.value, to.lost}};
-}
-
-Changes ByTime(Changes changes) {
-  std::stable_sort(changes.begin(), changes.end(), [](const Change& a, const Change& b) { return a.at < b.at; });
-  return changes;
-}
-
-}  // namespace
 
 RunConfig WithOverrides(RunConfig config, std::string_view kind, const std::vector<Decision>& overrides) {
   std::erase_if(config.overrides, [&](const Decision& each) { return each.kind == kind; });
@@ -128,74 +85,6 @@ bool IsChance(const Decision& decision) {
          decision.kind != "reseed";
 }
 
-Changes DifferencesByChance(const Trial& run, const Trial& other) {
-  const AllDrawn ours = DrawnIn(run);
-  const AllDrawn theirs = DrawnIn(other);
-  Changes changes;
-  for (const auto& [id, fate] : theirs) {
-    const auto own = ours.find(id);
-    if (own == ours.end()) {
-      changes.push_back(ChangeOf(id.first, id.second, fate, fate, fate.at));
-      changes.back().was = {.is_sent = id.first != kDelay};
-    } else if (own->second.lost != fate.lost || own->second.value != fate.value) {
-      changes.push_back(ChangeOf(id.first, id.second, own->second, fate, fate.at));
-    }
-  }
-  for (const auto& [id, fate] : ours) {
-    if (id.first != kDelay && !theirs.contains(id)) changes.push_back(ChangeOf(id.first, id.second, fate, {}, fate.at));
-  }
-  return ByTime(std::move(changes));
-}
-
-Changes ChanceOtherwise(const RunConfig& config, const Trial& run) {
-  Changes changes;
-  for (const auto& [id, fate] : DrawnIn(run)) {
-    const bool message = id.first == kDelay;
-    if (message && fate.of_client) continue;
-    const int64_t delay = fate.lost ? config.network.latency.ns() + config.network.jitter.ns() / 2 : 0;
-    const Drawn other{.lost = message && !fate.lost, .value = message ? delay : 0};
-    changes.push_back(ChangeOf(id.first, id.second, fate, other, fate.at));
-  }
-  return ByTime(std::move(changes));
-}
-
-Changes FaultsLeftOut(const RunConfig& config, const Trial& run) {
-  Changes changes;
-  for (size_t i = 0; i < config.faults.size(); ++i) {
-    const Fault& fault = config.faults[i];
-    const Instant at = run.main_start + fault.at;
-    changes.push_back({{}, i, at, "fault", {}, at});
-    changes.back().left_out = run.history ? AsApplied(fault, at, *run.history) : fault;
-  }
-  return ByTime(std::move(changes));
-}
-
-Changes BeginningsLeftOut(const RunConfig& config, const Trial& run) {
-  Changes changes = FaultsLeftOut(config, run);
-  std::erase_if(changes, [&](const Change& change) {
-    const NemesisAct* act = FindNemesisAct(config.faults[*change.fault].f);
-    return act != nullptr && act == &NemesisOf(*act).end;
-  });
-  return changes;
-}
-
-Changes OperationsLeftOut(const Trial& run) {
-  Changes changes;
-  for (const TakenDecision& named : run.decisions) {
-    const Decision& decision = named.decision;
-    if (!named.operation.has_value()) continue;
-    const Operation& operation = *named.operation;
-    const Json subject = Json::ObjectOf({{"client", operation.client},
-                                         {"node", operation.node},
-                                         {"f", operation.f},
-                                         {"value", *operation.asked},
-                                         {"command", operation.command}});
-    changes.push_back(
-        {{{decision.kind, decision.key, 0, 0}}, std::nullopt, Instant(decision.at), decision.kind, subject});
-  }
-  return ByTime(std::move(changes));
-}
-
 RunConfig Reseeded(const RunConfig& base, const Trial& run, Instant from, uint64_t seed) {
   RunConfig config = base;
   std::map<std::pair<std::string, std::string>, int64_t> taken;  // when
@@ -208,21 +97,6 @@ RunConfig Reseeded(const RunConfig& base, const Trial& run, Instant from, uint64
   });
   config.overrides.push_back({"reseed", "", static_cast<int64_t>(seed), from.ns()});
   return config;
-}
-
-RunConfig With(const RunConfig& config, const Changes& changes, const std::vector<size_t>& which) {
-  RunConfig changed = config;
-  std::vector<bool> stays(config.faults.size(), true);
-  // The last override of a key counts.
-  for (const size_t i : which) {
-    changed.overrides.insert(changed.overrides.end(), changes[i].overrides.begin(), changes[i].overrides.end());
-    if (changes[i].fault.has_value()) stays[*changes[i].fault] = false;
-  }
-  changed.faults.clear();
-  for (size_t i = 0; i < stays.size(); ++i) {
-    if (stays[i]) changed.faults.push_back(config.faults[i]);
-  }
-  return changed;
 }
 
 }  // namespace gyre

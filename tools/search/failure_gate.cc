@@ -31,11 +31,10 @@ bool FailureGate::IsIn(const RunSummary& run) const {
   return Match(run) == FailureMatch::kSame && (run.at_end || !needs_final);
 }
 
-bool FailureGate::IsAbsentFrom(const RunSummary& run, Bar bar) const {
+bool FailureGate::IsAbsentFrom(const RunSummary& run) const {
   if (run.valid == Validity::kValid || (run.failure.anomaly == kNoSuccess && failure.anomaly != kNoSuccess))
     return true;
-  if (!test.empty()) return !run.failed_tests.names.empty() && !HasFailed(run, test);
-  return bar == Bar::kShowsNothing && run.valid == Validity::kUnknown && run.reason == ToString(EndReason::kCompleted);
+  return !test.empty() && !run.failed_tests.names.empty() && !HasFailed(run, test);
 }
 
 absl::Status CheckSearchable(const RunSummary* recorded, const RunSummary& now, const std::string& command) {

@@ -9,19 +9,14 @@
 
 namespace gyre {
 
-// The evidence that a run must give to count as passing.
-enum class Bar : uint8_t {
-  kPasses,        // it is valid, or its only new problem is that some kind of operation never succeeded
-  kShowsNothing,  // the same, or it checked nothing, such as a run without its only read
-};
-
 struct FailureGate {
   // If `failed_test` is one of the run's failed tests, only that test's result counts.
   static FailureGate Of(const RunSummary& run, const std::string& failed_test = "");
 
   FailureMatch Match(const RunSummary& run) const;
   bool IsIn(const RunSummary& run) const;
-  bool IsAbsentFrom(const RunSummary& run, Bar bar = Bar::kPasses) const;
+  // The run is valid, or its only new problem is that some kind of operation never succeeded.
+  bool IsAbsentFrom(const RunSummary& run) const;
   // The same failure, which any operation may show.
   FailureGate AtAnyTime() const { return {failure, test, false, is_edited}; }
 

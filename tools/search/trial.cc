@@ -18,32 +18,23 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMessageColumns = 150;
-
 class DecisionLog {
  public:
-  void Listen(bool keeps_messages, RunSurroundings* surroundings) {
+  void Listen(RunSurroundings* surroundings) {
     surroundings->decided = [this](const Decision& decision) {
-      taken_.push_back(IsOfMessage(decision) ? message_ : TakenDecision());
-      taken_.back().decision = decision;
+      taken_.push_back({decision});
       if (decision.kind == kPauseKind) last_pause_ = taken_.size() - 1;
     };
     surroundings->at_line = [this](const LineVisit& visit, absl::FunctionRef<std::string()>) {
       if (visit.pause > 0) taken_[last_pause_].site = visit.site;
     };
     surroundings->tape = &tape_;
-    if (!keeps_messages) return;
-    surroundings->sent = [this](const Message& sent, const Roster& roster) {
-      message_.of_client = roster.role(sent.src) == NodeRole::kClient || roster.role(sent.dest) == NodeRole::kClient;
-      message_.message =
-          Shortened(Concat(roster.name(sent.src), " -> ", roster.name(sent.dest), " ", sent.body), kMessageColumns);
-    };
   }
 
   Json ToJson() const {
     Json::Array all;
-    for (const auto& [decision, message, of_client, operation, site] : taken_) {
-      all.emplace_back(Json::Array{decision.kind, decision.key, decision.value, decision.at, message, of_client, site});
+    for (const auto& [decision, operation, site] : taken_) {
+      all.emplace_back(Json::Array{decision.kind, decision.key, decision.value, decision.at, site});
     }
     return all;
   }
@@ -52,7 +43,6 @@ class DecisionLog {
 
  private:
   DelayTape tape_;
-  TakenDecision message_;  // the last one that was sent
   size_t last_pause_ = 0;
   std::vector<TakenDecision> taken_;
 };
@@ -109,7 +99,7 @@ absl::Status ParseDetails(const Json& json, const RunConfig& config, Trial* tria
   for (const Json& each : json.Find("decisions")->AsArray()) {
     const Json::Array& parts = each.AsArray();
     const Decision decision = {parts[0].AsString(), parts[1].AsString(), parts[2].AsInt(), parts[3].AsInt()};
-    trial->decisions.push_back({decision, parts[4].AsString(), parts[5].AsBool(), {}, parts[6].AsUint()});
+    trial->decisions.push_back({decision, {}, parts[4].AsUint()});
     // An operation is decided just before it is invoked, so both lists have the same order.
     const bool invokes = decision.kind == kOperationKind && decision.value != 0;
     if (invokes && next < operations.size()) trial->decisions.back().operation = std::move(operations[next++]);
@@ -161,7 +151,7 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   surroundings.command = ShellCommand(config);
   CHECK(!request.report || !request.wants_details);
   DecisionLog log;
-  if (request.wants_details) log.Listen(request.only_for == nullptr, &surroundings);
+  if (request.wants_details) log.Listen(&surroundings);
   TraceRecorder recorder;
   if (request.report) RecordWith(&recorder, &surroundings);
   Json report;

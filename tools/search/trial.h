@@ -20,8 +20,6 @@ namespace gyre {
 // A decision that a run took, with its subject.
 struct TakenDecision {
   Decision decision;
-  std::string message = {};                 // "n1 -> n2 {...}"; empty with TrialRequest::only_for
-  bool of_client = false;                   // the message is from or to a client, so it is never lost at random
   std::optional<Operation> operation = {};  // that it invoked; points into Trial::history
   uint64_t site = 0;                        // of a pause; 0: at a system call
 };

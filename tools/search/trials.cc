@@ -132,7 +132,7 @@ const Trial* Trials::Finish(Job job, const WorkerPool::Ended& ended) {
 }
 
 void Trials::RunEach(size_t count, Make make, const TrialRequest& request, Receiver receive, bool is_required) {
-  const bool is_single = request.wants_details && request.only_for == nullptr;  // Once ignores the end of a phase
+  const bool is_single = count == 1 && request.wants_details && !request.only_for;  // Once ignores the end of a phase
   std::map<size_t, Job> open;
   WorkerPool pool(jobs_, [&](uint64_t number, int core) {
     RunSurroundings surroundings;

@@ -94,49 +94,6 @@ struct FaultNeed {
   std::string without = kUntested;
 };
 
-// The outcome of a decision.
-struct DecisionOutcome {
-  int64_t value = 0;     // a delay, a thread's place in its queue, instructions until it is preempted, a state's age
-  bool is_lost = false;  // of a message
-  bool is_sent = true;   // false: the run does not have that message
-};
-
-// One decision that could have gone differently in a run.
-struct Change {
-  std::vector<Decision> overrides;  // these force the other outcome
-  std::optional<size_t> fault;      // alternatively, the plan index of a fault to skip
-  Instant at;                       // of virtual time
-  std::string kind = {};            // of the decision; "delay" also for a loss; "fault"
-  // "n1 -> n2 {...}" for a message, or {process, node, f, value, command} for an operation.
-  Json subject = {};
-  Instant decided = {};  // in the run that fails
-  DecisionOutcome was = {};
-  DecisionOutcome becomes = {};
-  Fault left_out = {};  // with `fault`
-};
-
-// How often the run still failed when rerun with fresh randomness from an instant on. There are no reruns if nothing
-// after that instant is random.
-struct Reruns {
-  Instant from;  // true virtual time
-  size_t failed = 0;
-  size_t tried = 0;
-};
-
-// The one decision in which two runs differ. One run fails like the given run, and the other passes.
-struct Flip {
-  Change decision;
-  // The number of decisions in which the failing run differs from the given run. 0 means that it is the given run.
-  size_t away = 0;
-  bool nothing_seen = false;  // the run passes only because no remaining operation observes the failure
-  // Reruns with fresh randomness after the decision, for each outcome. They measure confidence in the result.
-  Reruns after_failing = {};
-  Reruns after_passing = {};
-  bool cut_short = false;  // both runs end soon after the failure, earlier than the given run
-};
-
-enum class NoFlip : uint8_t { kNoTime, kRunWithoutResult, kNothingToChange, kFailsAnyway, kOtherFailure };
-
 // A reason that the messages of a run show without any experiment.
 struct DeliveryGap {
   enum class Kind : uint8_t {
@@ -196,9 +153,6 @@ struct Cause {
   // These are not in cause.json. A run keeps `pauses` in pauses.json, and `gap` as a sentence in its results.
   std::optional<PauseCause> pauses;
   std::optional<DeliveryGap> gap;
-  std::optional<Flip> flip;
-  NoFlip no_flip = NoFlip::kNoTime;  // if there is no flip
-
   Share calm;               // runs that fail without faults, losses and reordering
   std::string passing_run;  // its directory; empty: it is not stored
   Json passing_picture;     // that run as the page draws it (tools/explain/story/story_json.h), or null

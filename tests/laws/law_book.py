@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TypeVar
 from xml.etree import ElementTree
 
+import report_checks
 from cases import Case
 from configuration import SECRET
 from environments import Done, Json
@@ -158,6 +159,18 @@ def shrunk_run_is_no_larger(summary: Json) -> bool:
     """Shrinking adds no operations, faults or nodes."""
     before, after = summary["before"], summary["after"]
     return not before or all(after[field] <= before[field] for field in ("operations", "faults", "nodes"))
+
+
+@law
+def report_lists_each_item(missing: list[object]) -> bool:
+    """The report of a shrunk run has each of its operations, faults, delays, losses and pauses."""
+    return not missing
+
+
+@law
+def claim_is_a_run(failing: Json, others: list[Json]) -> bool:
+    """If a report says that the run passes without an item, it does, and it still has its operations."""
+    return not others or any(report_checks.supports_claim(failing, other) for other in others)
 
 
 @law

@@ -16,6 +16,7 @@ from shlex import quote
 import configuration
 import editor
 import law_book
+import report_checks
 from checkouts import Checkout, restoring
 from environments import Done, Json
 from users import VERDICTS, User, Violated, printed_commands, verb_of, with_options
@@ -125,6 +126,12 @@ def shrink(user: User) -> None:
     user.check(law_book.failure_is_kept, user.result, shrunk)
     user.check(law_book.shrunk_run_is_no_larger, done.json)
     user.subject, user.result = done.json["store"], shrunk
+    run = user.checkout.cwd / user.subject
+    missing = report_checks.missing_items(run, user.expect(f"gyre explain --json {quote(user.subject)}", 0).json)
+    user.check(law_book.report_lists_each_item, missing, show=str(missing))
+    with report_checks.claimed_runs(run) as copies:
+        others = [user.shell.run(f"gyre replay --json --nearby 0 {quote(str(copy))}", user.checkout.cwd).json for copy in copies]
+    user.check(law_book.claim_is_a_run, shrunk, others)
     user.paste_from(done)
 
 

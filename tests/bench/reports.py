@@ -1,0 +1,44 @@
+#!/usr/bin/env python3
+"""reports.py GYRE TABLE|RUN...: shrinks each bug of a table such as tests/zoo.tsv, or each stored run.
+
+Checks that the report lists every item, and reruns its claim. Run it from the root.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import causes
+
+sys.path.insert(0, str(Path(__file__).parents[1] / "laws"))
+import report_checks  # noqa: E402
+
+
+def gyre(*words: object) -> Any:
+    done = subprocess.run([sys.argv[1], *map(str, words), "--json"], capture_output=True, text=True, check=False)
+    return json.loads(done.stdout.splitlines()[-1])
+
+
+def check(failing: Path) -> tuple[object, str]:
+    if not (failing / "experiments.json").exists():
+        failing = Path(gyre("shrink", failing, "--jobs", 1, "--store", failing.resolve().parents[1])["store"])
+    run = failing.resolve()
+    result, report = json.loads((run / "run.json").read_text())["result"], gyre("explain", run)
+    with report_checks.claimed_runs(run) as copies:
+        held = [report_checks.supports_claim(result, gyre("replay", copy, "--nearby", 0)) for copy in copies]
+    is_listed = (run / "shrunk").exists() or not report["faults_note"]
+    return (report_checks.missing_items(run, report) or ("all items" if is_listed else "faults not minimal"),
+            "no claim" if not held else "claim holds" if any(held) else "WRONG CLAIM")
+
+
+for path in map(Path, sys.argv[2:]):
+    if path.is_dir():
+        print(path, *check(path), sep="\t", flush=True)
+    for bug in causes.bugs_in(path) if path.is_file() else ():
+        found = causes.failing_run(sys.argv[1], bug, Path("build/reports", re.sub(r"\W+", "-", f"{bug.group} {bug.name}")))
+        print(bug.group, bug.name, *(check(found) if found else ["no failing run"]), sep="\t", flush=True)

@@ -184,6 +184,10 @@ void Shrinker::Shrink() {
     once({{"simpler faults", SimplifyFaults}, {"arguments", LowerArguments},
           {"thresholds", FindThresholds}, {"overlaps", SeparateFaults}, {"round times", SeparateAndRound},
           {"clients", RemoveClients}, no_pauses});
+    // These passes can make an earlier operation show the failure.
+    if (!steps_.empty() && !trial_.witness.operations.empty() && steps_.back().from > shown()) {
+      once({{"time", ShortenTime}, steps});
+    }
   }
   once({{"pause lengths", ShortenPauses}});
   is_finished_ = !stopped();

@@ -154,8 +154,8 @@ void Shrinker::Shrink() {
           {"aimed hang-up", AimHangUp},
           {"witness", TryWitness},
           {"time", ShortenTime},
-          {"aimed fault", AimFault},
-          {"early end", EndEarly}});
+          {"early end", EndEarly},
+          {"aimed fault", AimFault}});
     Repeat({{"classes", RemoveClasses},
             {"prefix", RemovePrefix},
             {"suffix", RemoveSuffix},

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Bisecting: of runs that fail, the one decision that makes them fail; and two runs side by side."""
+"""Bisecting: what a failure needs; and two runs side by side."""
 
 import os
 import re
@@ -9,6 +9,17 @@ import runs
 from golden import Message
 
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
+# It repeats an id if two requests are 100 to 300 ms apart.
+TIMED_IDS = """#!/usr/bin/env -S python3 -S
+import json, sys, time
+last, count = None, 0
+for message in map(json.loads, sys.stdin):
+    if message["body"]["type"] == "generate":
+        count += last is None or not 0.1 < time.time() - last < 0.3
+        last = time.time()
+    body = {"type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"], **({"id": count} if count else {})}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+"""
 
 
 class Bisect(runs.RunsTestCase):
@@ -17,13 +28,20 @@ class Bisect(runs.RunsTestCase):
         self.gyre("shrink", self.convict(workload, program, bug, options), "--time-budget", "120", status=1, timeout=200)
 
     @runs.long
-    def test_a_decision_where_there_is_no_cause_to_name(self):
+    def test_a_failure_that_needs_only_its_operations(self):
         # It fails whatever the nodes say to each other; without the addition there is nothing to count twice.
         self.shrunk("pn-counter", "cpp-pn-counter", "double-counts", runs.CUT)
         done = self.gyre("bisect", "store/latest", "--time-budget", "120", status=0, timeout=200)
         self.assertNotIn("Why:", done.out)
-        Message("decides-process-add-fails").assert_in(done.out)
-        self.check_the_run_that_passes(done)
+        self.assertRegex(done.out, r"(?s)\n1\. .* adds .* certain.*\n  git bisect run [^\n]*\n$")
+
+    def test_the_bounds_of_an_item(self):
+        node = self.write("node.py", TIMED_IDS, 0o755)
+        self.gyre("test", "-w", "unique-ids", "--bin", node, "--seed", 1, "--node-count", 1, "--time-limit", 2, "--rate", 10, "--latency", 1,
+                  status=1)
+        self.gyre("shrink", "--time-budget", 600, status=1)
+        (bound,) = self.gyre("bisect", "--json", "--time-budget", 600, status=0).json()["bounds"]
+        self.assertTrue(100e6 <= bound["min_ns"] <= 115e6 and 260e6 <= bound["max_ns"] <= 300e6, bound)
 
     @runs.wide
     def test_the_cause_of_a_shrunk_run(self):

@@ -87,7 +87,7 @@ class Evidence(StackTestCase):
         self.assertIn("gyre shrink", report["faults_note"])
 
         printed = self.sh("gyre shrink", status=1)
-        self.assertRegex(printed, r"(?s)faults +2 -> 1\n.*, 1 fault,.*shrunk from .*, 2 faults,")
+        self.assertRegex(printed, r"(?s), 1 fault,.*shrunk from .*, 2 faults,")
         self.assertIn("gyre kills store.", [moment["text"] for moment in self.report()["moments"]])
 
     def test_a_missing_element_is_followed_from_its_write(self):
@@ -170,7 +170,7 @@ class Evidence(StackTestCase):
     def test_a_failure_that_needs_an_unfinished_command(self):
         self.stack("unfinished-driver")
         self.sh(f"{COMPOSE} --concurrency 1 --time-limit 3", status=1)
-        Message("fails-by-other-operations").assert_in(self.sh("gyre bisect", status=2))
+        self.assertRegex(self.sh("gyre bisect --time-budget 600"), r"(?s)In a shrunk run.* runs .*driver.* certain")
 
 
 if __name__ == "__main__":

@@ -76,6 +76,28 @@ def handle(body):
         send(node, type="broadcast", message=body["message"])
     return {"messages": []} if body["type"] == "read" else {}
 """
+# It reuses an id if lin-kv is slow.
+IMPATIENT = """
+import time
+last = 0
+def handle(body):
+    global last
+    begun = time.time()
+    call("lin-kv", type="write", key="id", value=last)
+    last += time.time() - begun < 0.13
+    return {"id": last}
+"""
+SPINS = """
+def handle(body):
+    while True:
+        pass
+"""
+OWN_LISTS = """
+lists = {}
+def handle(body):
+    return {"txn": [[f, key, lists.setdefault(key, []).append(value) or value if f == "append" else [*lists.get(key, [])]]
+                    for f, key, value in body["txn"]]}
+"""
 # The shop charges again if the bank's response is lost.
 SHOP = r"""
 import http.server, sys, time, urllib.request
@@ -128,6 +150,26 @@ class ReportRuns(runs.RunsTestCase):
         self.gyre(*"test -w echo --bin ./node --node-count 1 --seed 1".split(), status=1)
         self.write("store/latest/stacks.json", "[1]")
         self.assertIn("stacks.json", self.gyre("explain", status=254).err)
+
+    @runs.long
+    def test_a_needed_delay_is_listed_and_compared(self):
+        self.run_node(IMPATIENT, "test -w unique-ids --node-count 1 --concurrency 1 --time-limit 10 --latency 30 --latency-dist exponential --seed 1", 1)
+        report = flat(self.gyre("shrink", "--time-budget", 600, status=1))
+        self.assertRegex(report, r"A message (n0 -> lin-kv|lin-kv -> n0) takes \d+ ms instead of")
+        timeline = report.split("What happened")[1]
+        self.assertGreaterEqual(timeline.count("n0 -> lin-kv"), timeline.count("lin-kv -> n0"))
+        self.assertIn("the delay at", json.loads(self.read("store/latest/experiments.json"))["without"])
+
+    @runs.long
+    def test_a_stuck_node_is_named_with_its_stack(self):
+        self.run_node(SPINS, "test -w unique-ids --node-count 1 --availability total --step-wall-limit 2 --seed 1", 2)
+        self.assertRegex(flat(self.gyre("explain")), r"^# Node n0.* runs at node\.py:\d+ handle")
+
+    def test_a_read_is_not_blamed_for_a_later_write(self):
+        self.run_node(OWN_LISTS, "test -w txn-list-append --node-count 2 --latency 0 --time-limit 10 --seed 1", 1)
+        report = self.gyre("explain", "--json").json()
+        self.assertIn("G-single", report["kind"])  # one read misses a write, which began after it
+        self.assertNotIn("did not see", report["headline"])
 
     @runs.long
     def test_a_needed_kill_shows_the_last_writes(self):

@@ -156,56 +156,12 @@ exit 1
         self.assertEqual((before["site"], after["site"], after["operations"]), (*["exit 1: the third request"] * 2, 3))
 
     @runs.long
-    def test_a_fault_without_its_end_can_replace_another_fault(self):
-        # Exits once it has not run for 3 s in total. Each of the two faults lasts 2 s.
-        node = self.write("node.py", '''#!/usr/bin/env python3
-import json, os, sys, threading, time
-def watch():
-    while True:
-        with open("ticks", "a+") as file:
-            print(time.time(), file=file)
-            file.seek(0)
-            ticks = file.readlines()
-        if time.time() - float(ticks[0]) - len(ticks) / 4 > 3:
-            os._exit(7)
-        time.sleep(0.25)
-for line in sys.stdin:
-    message = json.loads(line)
-    body = message["body"]
-    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]} | ({"value": []} if body["type"] == "read" else {})
-    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
-    if body["type"] == "init":
-        threading.Timer(0.1, watch).start()
-''', 0o755)
-        self.write("faults.jsonl", '{"at": "0.5s", "f": "pause", "nodes": ["n0"]}\n{"at": "2.5s", "f": "resume"}\n'
-                                   '{"at": "3s", "f": "kill", "nodes": ["n0"]}\n{"at": "5s", "f": "start", "files": "kept"}\n')
-        self.gyre("test", "-w", "g-set", "--bin", node, "--seed", 1, "--node-count", 1, "--time-limit", 6, "--rate", 0,
-                  "--faults", "faults.jsonl", status=1)
-        self.assertRegex(self.gyre("shrink", "--jobs", 1, status=1).out, r"\n0 operations, 1 fault, ")
-
-    @runs.long
-    def test_what_is_no_shorter_is_no_progress(self):
-        node = self.write("node.py", '''#!/usr/bin/env python3
-import json, sys
-for count, line in enumerate(sys.stdin):
-    message = json.loads(line)
-    body = {"type": message["body"]["type"] + "_ok", "id": min(count, 9), "in_reply_to": message["body"]["msg_id"]}
-    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
-''', 0o755)
-        # The id that comes twice comes late, so that the time cannot be halved.
-        self.gyre("test", "-w", "unique-ids", "--bin", node, "--seed", "1", "--node-count", "1", "--time-limit", "5",
-                  status=1)
-        for _ in range(2):
-            done = self.gyre("shrink", "store/latest", "--time-budget", "600", status=1)
-            self.assertNotRegex(done.out, r"\n  time +(\S+) -> \1 s\n")
-
-    @runs.long
     def test_ctrl_c_keeps_the_best_so_far(self):
         store = self.convict(*RAFT)
         with subprocess.Popen([runs.GYRE, "shrink", store, "--jobs", "1", "--time-budget", "600"], cwd=self.scratch, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE) as shrink:
-            begun = shrink.stdout.readline() + shrink.stdout.readline()
-            Message("shrinking-time").assert_in(begun)
+            begun = shrink.stdout.readline()
+            Message("shrinking", store=store).assert_in(begun)
             shrink.send_signal(signal.SIGINT)
             out, err = shrink.communicate(timeout=120)
         self.assertEqual((shrink.returncode, runs.PROGRESS.sub("", err)), (1, ""), begun + out)

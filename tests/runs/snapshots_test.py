@@ -149,7 +149,7 @@ class Searches(SnapshotTestCase):
         node = runs.node("python/unique-ids-wrong.py")
         for shared in ("", "--seeds-per-start 2"):
             run = self.result(f"--seed 2 -w unique-ids --bin {node} --node-count 2 --time-limit 1 {shared}")["store"]
-            for command, status, field in (("shrink", 1, "store"), ("bisect", 0, "passing_run"))[:1 if shared else 2]:
+            for command, status, field in (("shrink", 1, "store"), ("bisect", 0, "failing_run"))[:1 if shared else 2]:
                 found = []
                 for option in ("--no-snapshots", ""):
                     printed = self.sh(f"gyre {command} {run} --json --jobs 1 --time-budget 600 {option}", status)

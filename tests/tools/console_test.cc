@@ -74,7 +74,8 @@ TEST_CASE("of several runs the worst counts") {
 TEST_CASE("prose is wrapped, and data, tables and commands are not") {
   CHECK(WrapProse("  one two three four\n- five six seven\n", 12) == "  one two\n  three four\n- five six\n  seven\n");
   CHECK(WrapProse("\x1b[1mµµµµµ\x1b[0m 123456 unbreakable-word", 12) == "\x1b[1mµµµµµ\x1b[0m 123456\nunbreakable-word");
-  CHECK(WrapProse("gyre does `gyre test x`", 12) == "gyre does\n`gyre test\nx`");
+  CHECK(WrapProse("gyre does `gyre test x`", 12) == "gyre does\n`gyre test x`");
+  CHECK(WrapProse("# one two three", 12, true) == "# one two\n  three");
   for (const char* kept : {"{\"a\": \"one two three\"}", "# one two three four", "n1  one two three four",
                            "Again: A=1 build/gyre test -w echo", "```\none two three four\n```\n"}) {
     CHECK(WrapProse(kept, 12) == kept);

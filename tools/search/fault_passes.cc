@@ -90,6 +90,14 @@ void FindThresholds(Shrinker& shrinker) {
   }
 }
 
+// Services poll and retry during an outage of minutes, which is then most of each candidate's cost.
+void CutLongOutage(Shrinker& shrinker) {
+  for (const FaultSize& fault : LargeSizesOf(shrinker.best())) {
+    if (fault.kind != FaultSize::Kind::kLength || fault.size < Seconds(60)) continue;
+    if (shrinker.Try(WithSize(shrinker.best(), fault, Seconds(1), Cut::kTail, shrinker.trial().main_start))) return;
+  }
+}
+
 void DropStartCrash(Shrinker& shrinker) {
   if (!StartCrashOf(shrinker.best()).has_value()) return;
   RunConfig config = shrinker.best();

@@ -87,6 +87,7 @@ void ResetMachine(Shrinker& shrinker);
 // A run with more pauses than this keeps their lengths.
 inline constexpr size_t kMaxShortenedPauses = 12;
 
+void CutLongOutage(Shrinker& shrinker);
 void DropStartCrash(Shrinker& shrinker);
 
 }  // namespace gyre

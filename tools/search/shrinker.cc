@@ -148,7 +148,8 @@ void Shrinker::Shrink() {
   if (has_steps) {
     // A long outage after the failure would make each candidate expensive.
     if (shows_in_main_phase() && best_.time_limit > shown() + Seconds(30)) RunPass({"time", ShortenTime});
-    once({start_crash,
+    once({{"long outage", CutLongOutage},
+          start_crash,
           no_pauses,
           {"pinned pauses", PinBriefPauses},
           {"aimed hang-up", AimHangUp},

@@ -34,14 +34,14 @@ def missing_items(run: Path, report: Json) -> list[tuple[str, int, int]]:
     operations, usual = invocations(run), defaults_of(config)
     if "operation" not in usual or not operations:
         return []
-    begun = operations[0]["time"]
+    begun, end = operations[0]["time"], max((each["time"] for each in report["moments"]), default=0)
     wanted = {r"^(gyre |The clock|Clients start)": sum("kind" in fault for fault in config["faults"] if (run / "shrunk").exists())}
     if operations[0]["f"].startswith("serial/"):  # the serial runs of a trial are not items
         plan = operations[0]["value"]
         operations = plan.get("prefix", []) + [plan[part] for part in "ab" if part in plan]
     wanted[r"\bc\d+\b| runs "] = len(operations)
     for kind, pattern in DECISIONS.items():
-        wanted[pattern] = sum(each.get("kind") == kind and each["value"] != usual[kind] and each["at"] >= begun
+        wanted[pattern] = sum(each.get("kind") == kind and each["value"] != usual[kind] and begun <= each["at"] <= end
                               for each in lines_of(run / "decisions.jsonl") if kind in usual)
     texts = [each["text"] for each in report["moments"]]
     texts += [line for block in report["evidence"] if "--full" in block["title"] for line in block["lines"]]

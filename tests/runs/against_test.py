@@ -33,7 +33,7 @@ class Against(runs.RunsTestCase):
 
     @runs.long
     def test_each_sort_of_change(self) -> None:
-        seeds = re.findall(r"^seed (s\d)", self.gyre(*SWEEP, "--bin", "./wrong", status=1).out, re.M)
+        seeds = re.search(r", \d seeds: (.*)", self.gyre(*SWEEP, "--bin", "./wrong", status=1).out)[1].split()
         self.assertIn(len(seeds), range(2, 6))
         shutil.copy(self.path("wrong"), self.path("copy of wrong"))
         counts = {"count": len(seeds), "seeds": ", ".join(seeds), "others": 6 - len(seeds)}

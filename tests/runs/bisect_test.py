@@ -35,6 +35,7 @@ class Bisect(runs.RunsTestCase):
         self.assertNotIn("Why:", done.out)
         self.assertRegex(done.out, r"(?s)\n1\. .* adds .* certain.*\n  git bisect run [^\n]*\n$")
 
+    @runs.long
     def test_the_bounds_of_an_item(self):
         node = self.write("node.py", TIMED_IDS, 0o755)
         self.gyre("test", "-w", "unique-ids", "--bin", node, "--seed", 1, "--node-count", 1, "--time-limit", 2, "--rate", 10, "--latency", 1,

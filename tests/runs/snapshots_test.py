@@ -145,6 +145,7 @@ class SharedStarts(SnapshotTestCase):
 
 
 class Searches(SnapshotTestCase):
+    @runs.long
     def test_results_do_not_depend_on_snapshots(self):
         node = runs.node("python/unique-ids-wrong.py")
         for shared in ("", "--seeds-per-start 2"):

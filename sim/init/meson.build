@@ -5,7 +5,6 @@ foreach argument : get_option('cpp_args')
     target_args += argument
   endif
 endforeach
-embed_program = [find_program('python3'), files('embed.py')]
 
 # The first program of every container, which the host carries along. It depends on nothing, so that it is small and runs
 # in any image.

@@ -8,7 +8,6 @@
 #include "absl/strings/str_replace.h"
 #include "sim/base/check.h"
 #include "sim/base/digest.h"
-#include "sim/test_output/report_options.h"
 #include "sim/test_output/test_failure.h"
 
 namespace gyre {
@@ -70,7 +69,6 @@ class CommandNode : public Node {
     is_overdue_ = now >= stop_at_;
     result = is_overdue_ ? program_->Kill(now) : program_->Step(now, {}, until);
     if (!result.death.has_value()) result.wake_at = std::min(result.wake_at, std::max(stop_at_, result.output_at));
-    RemoveReportNotices(&result.log);
     KeepOutput(result.log, result.death.has_value());
     if (!result.death.has_value()) return result;
     result.lines = {ReplyTo(std::exchange(run_, Json()), AnswerFor(*result.death, std::move(result.test_reports)))};

@@ -1,5 +1,10 @@
 expat = dependency('expat', include_type: 'system')
-test_output_lib = static_library('test_output',
+reporter_files = []
+foreach function, file : {'JestReporter': 'gyre_jest_reporter.js', 'PytestReporter': 'gyre_pytest_reporter.py'}
+  reporter_files += custom_target(input: file, output: '@BASENAME@.cc',
+    command: [embed_program, 'sim/test_output/report_options.h', function, '@INPUT@', '@OUTPUT@'])
+endforeach
+test_output_lib = static_library('test_output', reporter_files,
   'error_line.cc', 'go_runner.cc', 'java_runners.cc', 'javascript_runners.cc', 'native_runners.cc',
   'python_runners.cc', 'ruby_runners.cc', 'runner_commands.cc', 'runners.cc', 'single_test.cc', 'test_counts.cc',
   'report_options.cc', 'reports.cc', 'test_failure.cc', 'test_list.cc',

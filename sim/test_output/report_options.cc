@@ -13,17 +13,16 @@ namespace {
 // Lists are separated by spaces.
 struct ReportingRunner {
   std::string_view names;
-  std::string_view options;      // "@" stands for the report
+  std::string_view options;      // "@" stands for the report; empty: the runner gets a plugin
   std::string_view unless = {};  // arguments with which it runs no test, or writes the user's own report
   bool changes_output = false;
 };
 
 constexpr ReportingRunner kReportingRunners[] = {
-    {"ctest", "--output-junit @", "--build-and-test --launch --output-junit --show-only -N -S"},
-    {"jest", "--json --outputFile=@", "--json --listTests --outputFile --showConfig"},
-    {"py.test pytest pytest-3", "--junitxml=@", "--co --collect-only --junit-xml --junitxml -pno:junitxml no:junitxml"},
-    {"vitest", "--reporter=default --reporter=junit --outputFile.junit=@",
-     "--outputFile --outputFile.junit --reporter bench init list"},
+    {"ctest", "--output-junit @", "--build-and-test --launch --output-junit --preset --show-only -N -S"},
+    {"jest", "", "--listTests --showConfig"},
+    {"py.test pytest pytest-3", "", "--co --collect-only"},
+    {"vitest", "--reporter=junit --outputFile.junit=@", "--outputFile --outputFile.junit bench init list", true},
     {"_mocha mocha", "--reporter=xunit --reporter-option=output=@", "", true},
     {"rspec", "--format=json --out=@", "", true},
     {"unittest", "-v", "", true},
@@ -47,10 +46,33 @@ std::string_view ScriptNameOf(const std::vector<std::string>& arguments) {
   return program;
 }
 
+// Python ignores PYTHONPATH with -E or -I.
+bool CanLoadPythonPlugin(const std::vector<std::string>& arguments) {
+  const std::string_view program = FileNameOf(arguments[0]);
+  for (size_t i = 1; i < arguments.size() && (arguments[i].starts_with('-') || IsInList(arguments[i - 1], "-W -X"));
+       ++i) {
+    if (arguments[i].starts_with('-') && arguments[i].find_first_of("EI") != std::string::npos) return false;
+  }
+  return program.starts_with("python") && !program.starts_with("python2");
+}
+
+// The name of the plugin's directory marks it as a library, in which gyre does not pause.
+std::optional<ReporterSetup> PluginRequest(const std::vector<std::string>& arguments, const std::string& directory) {
+  if (FileNameOf(arguments[0]).starts_with("node")) {
+    const std::string path = directory + "/node_modules/gyre_jest_reporter.js";
+    return ReporterSetup{{"--require=" + path}, 1, {}, path, JestReporter()};
+  }
+  if (!CanLoadPythonPlugin(arguments)) return std::nullopt;
+  const std::string packages = directory + "/site-packages";
+  return ReporterSetup{.variables = {{"PYTHONPATH", packages, ':'}, {"PYTEST_PLUGINS", "gyre_pytest_reporter", ','}},
+                       .plugin_path = packages + "/gyre_pytest_reporter.py",
+                       .plugin = PytestReporter()};
+}
+
 }  // namespace
 
-ReportOptionList ReportOptionsFor(const std::vector<std::string>& arguments, const std::string& report,
-                                  bool may_change_output) {
+std::optional<ReporterSetup> ReporterSetupFor(const std::vector<std::string>& arguments, const std::string& directory,
+                                              bool may_change_output) {
   if (arguments.empty()) return {};
   const std::string_view name = ScriptNameOf(arguments);
   const auto end = static_cast<size_t>(std::find(arguments.begin() + 1, arguments.end(), "--") - arguments.begin());
@@ -60,25 +82,16 @@ ReportOptionList ReportOptionsFor(const std::vector<std::string>& arguments, con
       return IsInList(test_output::TextBefore(word, "="), Concat(runner.unless, " --help --version -h"));
     };
     if (std::ranges::any_of(arguments, prevents)) return {};
-    return {absl::StrSplit(absl::StrReplaceAll(ToAbsl(runner.options), {{"@", report}}), ' '), end};
+    if (runner.options.empty()) return PluginRequest(arguments, directory);
+    return ReporterSetup{
+        absl::StrSplit(absl::StrReplaceAll(ToAbsl(runner.options), {{"@", directory + "/report"}}), ' '), end};
   }
   if (!may_change_output) return {};
-  if (name == "go" && arguments.size() > 1 && arguments[1] == "test") return {{"-v"}, 2};
-  if (name.ends_with(".test")) return {{"-test.v"}, 1};
+  if (name == "go" && arguments.size() > 1 && arguments[1] == "test") return ReporterSetup{{"-v"}, 2};
+  if (name.ends_with(".test")) return ReporterSetup{{"-test.v"}, 1};
   // unittest.main() and minitest/autorun read the script's arguments.
   const bool is_test_script = test_output::Contains(name, "test") && (name.ends_with(".py") || name.ends_with(".rb"));
-  return is_test_script ? ReportOptionList{{"-v"}, end} : ReportOptionList();
-}
-
-void RemoveReportNotices(std::string* output) {
-  for (size_t at = 0; (at = output->find(FileNameOf(kReportPrefix), at)) != std::string::npos;) {
-    const size_t begin = output->rfind('\n', at) + 1;
-    const size_t end = std::min(output->find('\n', at), output->size() - 1) + 1;
-    const bool is_notice = test_output::ContainsAny(std::string_view(*output).substr(begin, at - begin),
-                                                    {"generated xml file: ", " written to"});
-    if (is_notice) output->erase(begin, end - begin);
-    at = is_notice ? begin : end;
-  }
+  return is_test_script ? std::optional(ReporterSetup{{"-v"}, end}) : std::nullopt;
 }
 
 }  // namespace gyre

@@ -97,7 +97,9 @@ void AddTestsOfJson(const Json& json, TestResults* results) {
         (must_fail != nullptr && *must_fail == Json(true))) {
       results->list.tolerated.push_back(name->AsString());
     }
-    if (has_failed) results->failures.push_back(WithMessage(name->AsString(), ""));
+    const Json* message = json.Find("message");
+    const std::string text = message != nullptr && message->is_string() ? message->AsString() : "";
+    if (has_failed) results->failures.push_back(WithMessage(name->AsString(), MessageAt(SplitLines(text), 0)));
   }
   for (const char* field : {"assertionResults", "examples", "testResults"}) {
     const Json* parts = json.Find(field);

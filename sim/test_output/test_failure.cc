@@ -105,7 +105,7 @@ std::string ListedNameOf(const TestFailure& failure, std::string_view runner, co
   if (runner == "unittest") name = name.substr(0, name.find(')') + 1);  // without the parameters of a subtest
   const bool is_file = name.ends_with(".py") || name.ends_with("js") || name.ends_with(".ts") || name.ends_with(" ]");
   if (is_file || ContainsAny(name, {"\" hook", "(line ", "._FailedTest", "Class (", "Module ("})) return "";
-  const bool lists_on_request = ContainsAny(runner, {"minitest", "mocha", "RSpec", "unittest"});
+  const bool lists_on_request = ContainsAny(runner, {"minitest", "mocha", "RSpec", "unittest", "vitest"});
   return lists_on_request || list.HasRun(name) ? std::string(name) : "";
 }
 

@@ -44,7 +44,7 @@ void AddListedTest(std::string_view line, std::string_view next, TestList* list)
   }
 }
 
-// pytest's report omits reruns. Its progress lines have one character for each attempt, in the order of the report.
+// pytest's JUnit XML omits reruns. Its progress lines have one character for each attempt, in the order of the report.
 void AddPytestReruns(const std::vector<std::string_view>& lines, TestList* list) {
   if (std::ranges::none_of(
           lines, [](std::string_view line) { return Contains(line, " passed") && Contains(line, " rerun in "); }))
@@ -95,7 +95,8 @@ TestList ListTests(std::string_view output, const std::vector<std::string>& repo
   for (size_t i = 0; i < lines.size(); ++i) {
     test_output::AddListedTest(test_output::LineAt(lines, i), test_output::LineAt(lines, i + 1), &list);
   }
-  test_output::AddPytestReruns(lines, &list);
+  const auto is_json = [](const std::string& report) { return report.starts_with('{'); };
+  if (std::ranges::none_of(reports, is_json)) test_output::AddPytestReruns(lines, &list);
   list.hides_skips = list.hides_skips && list.empty();
   return list;
 }

@@ -198,8 +198,10 @@ class Suites(runs.RunsTestCase):
         self.check(NODE, "node --test", skip=SKIP_SCRIPT)
 
     @runs.languages
-    def test_a_runner_with_added_options_can_set_its_title(self):
-        self.write("jest.js", "process.title = 'x'.repeat(500); process.exit(process.argv.includes('--json') ? 0 : 1)")
+    def test_a_runner_with_a_plugin_sees_no_option_and_can_set_its_title(self):
+        self.write("jest.js", "process.title = 'x'.repeat(500); "
+                              "require('assert').match(Object.keys(require.cache).join(), /gyre_jest_reporter/); "
+                              "process.exit(process.argv.length - 2 + process.execArgv.length)")
         self.gyre("run", "--seed", 1, "--late", 0, "--", "node", "jest.js", status=0)
 
     @runs.wide

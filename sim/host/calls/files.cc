@@ -28,6 +28,7 @@
 #include "sim/host/files/project_files.h"
 #include "sim/host/files/sealed_files.h"
 #include "sim/host/files/steady_files.h"
+#include "sim/host/files/test_reports.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/init/fault_command.h"
 #include "sim/init/random_key.h"
@@ -248,7 +249,7 @@ Outcome OnOpen(Call& call) {
   }
   if (IsSdkLibrary(call.node, opening)) return OpenInstead(call, opening, std::string(SdkLibraryFile()));
   if (call.node.spec->command.has_value() && (opening.flags & O_ACCMODE) != O_RDONLY && path.ends_with(".xml")) {
-    call.node.written_xml.insert(opening.opened.name);
+    NoteWrittenXml(call.node, *call.thread.process, opening.opened.name);
   }
   if ((opening.flags & O_ACCMODE) != O_RDONLY && PrepareToEditNameFile(call.node, opening.opened.name)) {
     fstat(opening.opened.file.get(), &opening.opened.status);

@@ -24,6 +24,29 @@ bool WantsReports(const NodeSpec& spec) {
 
 std::string GoogleTestDirectory() { return Concat(kReportPrefix, "gtest/"); }
 
+std::string ReportDirectoryOf(const Process& process) { return Concat(kReportPrefix, process.ns_pid); }
+
+// Whether the process or an ancestor was asked for a report.
+bool IsInReportingRunner(const NodeState& node, const Process* process) {
+  while (process != nullptr && !node.written_xml.contains(ReportDirectoryOf(*process) + "/report"))
+    process = process->parent;
+  return process != nullptr;
+}
+
+bool CreateReportFiles(const Process& process, const ReporterSetup& request) {
+  const std::string root = Concat("/proc/", process.pid, "/root");
+  const auto make = [&](const std::string& path) {
+    return mkdir((root + path).c_str(), 0) == 0 && chmod((root + path).c_str(), 0777) == 0;
+  };
+  const std::string& path = request.plugin_path;
+  if (!make(ReportDirectoryOf(process))) return false;
+  if (path.empty()) return true;
+  if (!make(path.substr(0, path.rfind('/')))) return false;
+  const ScopedFd file(open((root + path).c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0444));
+  return fchmod(file.get(), 0444) == 0 &&
+         write(file.get(), request.plugin.data(), request.plugin.size()) == std::ssize(request.plugin);
+}
+
 }  // namespace
 
 void AddReportVariable(const NodeSpec& spec, Program* program) {
@@ -35,13 +58,20 @@ void AddReportVariable(const NodeSpec& spec, Program* program) {
 void RequestTestReport(NodeState& node, Thread& thread) {
   if (!WantsReports(*node.spec) || node.directory != kNodeDirectory) return;
   // A runner that a test has started is the subject of that test.
-  for (const Process* each = thread.process; each != nullptr; each = each->parent) {
-    if (node.written_xml.contains(Concat(kReportPrefix, each->ns_pid))) return;
+  if (IsInReportingRunner(node, thread.process)) return;
+  const std::string directory = ReportDirectoryOf(*thread.process);
+  std::optional<ReporterSetup> request =
+      ReporterSetupFor(ReadStartArguments(thread), directory, node.config->lists_tests);
+  if (!request.has_value() || !CreateReportFiles(*thread.process, *request)) return;
+  for (const std::string& option : request->options) InsertStartArgument(thread, request->position++, option);
+  for (const auto& [variable, entry, separator] : request->variables) {
+    if (!PrependToStartVariable(thread, variable, entry, separator)) return;
   }
-  const std::string report = Concat(kReportPrefix, thread.process->ns_pid);
-  auto [options, position] = ReportOptionsFor(ReadStartArguments(thread), report, node.config->lists_tests);
-  for (const std::string& option : options) InsertStartArgument(thread, position++, option);
-  if (!options.empty()) node.written_xml.insert(report);
+  node.written_xml.insert(directory + "/report");
+}
+
+void NoteWrittenXml(NodeState& node, const Process& process, const std::string& path) {
+  if (!IsInReportingRunner(node, &process)) node.written_xml.insert(path);
 }
 
 std::vector<std::string> ReadTestReports(const NodeState& node) {
@@ -49,12 +79,8 @@ std::vector<std::string> ReadTestReports(const NodeState& node) {
   constexpr off_t kMaxReportBytes = 16 << 20;
   constexpr size_t kMaxPrologBytes = 1000;
   std::vector<std::string> reports;
-  bool has_outer_runner = false;
   for (const std::string& path : node.written_xml) {
-    // Reports with a pid sort before GoogleTest's.
-    if (path.starts_with(GoogleTestDirectory()) && has_outer_runner) continue;
-    const bool is_requested = path.starts_with(kReportPrefix) && !path.starts_with(GoogleTestDirectory());
-    has_outer_runner = has_outer_runner || is_requested;
+    const bool is_requested = !path.ends_with(".xml");
     const ScopedFd found(OpenInRoot(node.root.get(), path.c_str(), O_PATH | O_CLOEXEC));
     struct stat status{};
     if (fstat(found.get(), &status) != 0 || !S_ISREG(status.st_mode)) continue;

@@ -18,6 +18,15 @@ std::vector<uint64_t> StartVectors(pid_t pid, uint64_t stack) {
   return words;
 }
 
+// The vectors move down, and `strings` takes the place of their end.
+bool WriteStartVectors(Thread& thread, const std::vector<uint64_t>& words, uint64_t text, const std::string& strings) {
+  const uint64_t stack = (text - words.size() * 8) & ~uint64_t{15};
+  if (!WriteMemory(thread.process->pid, stack, words.data(), words.size() * 8)) return false;
+  WriteMemory(thread.process->pid, text, strings.c_str(), strings.size() + 1);
+  SetStack(stack, &thread.regs);
+  return thread.regs.WriteChanges(thread.tid);
+}
+
 }  // namespace
 
 std::vector<std::string> ReadStartArguments(const Thread& thread) {
@@ -42,11 +51,24 @@ bool InsertStartArgument(Thread& thread, size_t position, const std::string& arg
   if (!first.empty()) words[1] = text;
   words.insert(words.begin() + static_cast<ptrdiff_t>(position) + 1, text + first.size());
   ++words[0];
-  const uint64_t stack = (text - words.size() * 8) & ~uint64_t{15};
-  if (!WriteMemory(pid, stack, words.data(), words.size() * 8)) return false;
-  WriteMemory(pid, text, strings.c_str(), strings.size() + 1);
-  SetStack(stack, &thread.regs);
-  return thread.regs.WriteChanges(thread.tid);
+  return WriteStartVectors(thread, words, text, strings);
+}
+
+bool PrependToStartVariable(Thread& thread, const std::string& name, const std::string& entry, char separator) {
+  constexpr size_t kMaxVariableBytes = 128 << 10;  // the kernel's limit
+  std::vector<uint64_t> words = StartVectors(thread.process->pid, thread.regs.stack());
+  if (words.empty()) return false;
+  const std::string start = name + '=';
+  std::string variable = start + entry;
+  auto slot = words.begin() + static_cast<ptrdiff_t>(words[0]) + 2;
+  for (std::string old; *slot != 0; ++slot) {
+    if (!ReadString(thread.process->pid, *slot, kMaxVariableBytes, &old) || !old.starts_with(start)) continue;
+    if (old != start) variable += separator + old.substr(start.size());
+    break;
+  }
+  const uint64_t text = thread.regs.stack() + words.size() * 8 - variable.size() - 1;
+  *(*slot == 0 ? words.insert(slot, 0) : slot) = text;
+  return WriteStartVectors(thread, words, text, variable);
 }
 
 }  // namespace gyre

@@ -10,9 +10,11 @@
 
 namespace gyre {
 
-// REQUIRES of both: the thread has not run since its exec.
+// REQUIRES of all: the thread has not run since its exec.
 std::vector<std::string> ReadStartArguments(const Thread& thread);
 // The new argument gets the index `position`, from 1.
 bool InsertStartArgument(Thread& thread, size_t position, const std::string& argument);
+// Adds a first entry to an environment variable that is a list.
+bool PrependToStartVariable(Thread& thread, const std::string& name, const std::string& entry, char separator);
 
 }  // namespace gyre

@@ -8,6 +8,7 @@
 #include "absl/strings/str_replace.h"
 #include "sim/base/check.h"
 #include "sim/base/digest.h"
+#include "sim/base/file.h"
 #include "sim/test_output/test_failure.h"
 
 namespace gyre {
@@ -130,7 +131,11 @@ class CommandNode : public Node {
     for (std::string& report : reports) MakePathsRelative(&report);
     if (death.by_signal || death.code != 0) AddFailures(death, ReadTestResults(tail_, reports));
     const bool may_be_empty = !death.by_signal && std::ranges::count(kStatusesOfNoTests, death.code) > 0;
-    if (!is_cut_ && may_be_empty && ReportsNoTests(tail_, reports)) tests_.ran_no_test = true;
+    const auto is_plain_script = [&](const std::string& path) {
+      const absl::StatusOr<std::string> text = ReadFile(path.starts_with('/') ? path : directory_ + "/" + path);
+      return text.ok() && text->find("node:test") == std::string::npos;
+    };
+    if (!is_cut_ && may_be_empty && ReportsNoTests(tail_, reports, is_plain_script)) tests_.ran_no_test = true;
     if (!is_cut_ && !death.by_signal && death.code == 1 && RejectsEmptySelection(tail_, reports))
       tests_.ran_no_test = true;
     // A client may run many times.

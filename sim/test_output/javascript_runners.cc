@@ -97,6 +97,23 @@ TestResults ReadNodeSpec(Lines lines) {
   return results;
 }
 
+std::vector<std::string> FilesThatNodeCounts(Lines lines) {
+  std::vector<std::string> files;
+  if (std::min(FindPrefix(lines, 0, "# duration_ms "), FindPrefix(lines, 0, "ℹ duration_ms ")) == lines.size())
+    return files;
+  for (size_t i = 0; i < lines.size(); ++i) {
+    const std::string_view line = lines[i];
+    const bool has_subtests = i > 0 && IndentOf(lines[i - 1]) > 0;
+    const std::string_view name = line.starts_with("ok ")  ? TextAfter(line, " - ")
+                                  : line.starts_with("✔ ") ? TextAfter(line.substr(0, line.rfind(" (")), " ")
+                                                           : "";
+    const bool is_path = (name.starts_with('/') || !Contains(name, " ")) && ContainsAny(name, {"/", "spec", "test"});
+    const bool is_script = ContainsAny(Concat(name, "\n"), {".js\n", ".cjs\n", ".mjs\n", ".ts\n", ".cts\n", ".mts\n"});
+    if (is_path && is_script && !has_subtests) files.emplace_back(name);
+  }
+  return files;
+}
+
 TestResults ReadJest(Lines lines) {
   TestResults results;
   // A long run repeats all its failures at the end.

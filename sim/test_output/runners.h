@@ -44,6 +44,8 @@ TestResults ReadReports(const std::vector<std::string>& reports);
 // The tests that ran, by the summaries of all runners. Returns nullopt if the output has no summary. With
 // `has_reports`, it leaves out the runners that write one.
 std::optional<int64_t> CountTestsThatRan(Lines lines, bool has_reports = false);
+// The files that `node --test` lists as passed tests.
+std::vector<std::string> FilesThatNodeCounts(Lines lines);
 
 // The exception that ends the last Python traceback.
 std::optional<TestFailure> OfLastTraceback(std::string_view test, Lines lines);

@@ -132,11 +132,16 @@ TestResults ReadTestResults(std::string_view output, const std::vector<std::stri
   return results;
 }
 
-bool ReportsNoTests(std::string_view output, const std::vector<std::string>& reports) {
+bool ReportsNoTests(std::string_view output, const std::vector<std::string>& reports,
+                    const std::function<bool(const std::string& path)>& is_plain_script) {
   const TestResults reported = test_output::ReadReports(reports);
   const bool has_reports = !reports.empty() && reported.is_complete();
-  const std::optional<int64_t> counted =
-      test_output::CountTestsThatRan(test_output::SplitLines(test_output::PlainText(output)), has_reports);
+  const std::string plain = test_output::PlainText(output);
+  const std::vector<std::string_view> lines = test_output::SplitLines(plain);
+  std::optional<int64_t> counted = test_output::CountTestsThatRan(lines, has_reports);
+  for (const std::string& path : test_output::FilesThatNodeCounts(lines)) {
+    if (counted.has_value() && !(is_plain_script && is_plain_script(path))) --*counted;
+  }
   return reported.list.ran.empty() && (counted.has_value() ? *counted <= 0 : has_reports);
 }
 

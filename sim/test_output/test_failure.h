@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -54,7 +55,9 @@ struct TestResults {
 TestResults ReadTestResults(std::string_view output, const std::vector<std::string>& reports = {});
 
 // Whether there is a report or a summary of a test runner, and none has a test that ran.
-bool ReportsNoTests(std::string_view output, const std::vector<std::string>& reports = {});
+// `node --test` counts a file in which no test ran as one passed test. That is right only if `is_plain_script`.
+bool ReportsNoTests(std::string_view output, const std::vector<std::string>& reports = {},
+                    const std::function<bool(const std::string& path)>& is_plain_script = nullptr);
 // Whether a runner has failed only because it was told to run no test.
 bool RejectsEmptySelection(std::string_view output, const std::vector<std::string>& reports);
 

@@ -150,9 +150,10 @@ void StampMade(Call& call) {
   struct stat status;
   if (!file.valid() || fstat(file.get(), &status) != 0 || !IsPrivate(call.node, status)) return;
   // An empty file was made or truncated just now, whatever write is still noted for it.
-  const bool is_changed = IsReal(call.node, FromTimespec(status.st_mtim));
+  const int64_t modified = FromTimespec(status.st_mtim);
+  const bool is_changed = IsReal(call.node, modified) && modified != TimesOfFile(call.node, status).real_change;
   if (is_changed && (status.st_size == 0 || call.node.has_inotify)) NoteWritten(call.node, status);
-  // A watcher would be told of new times as of a change. They are set when the node looks at them.
+  // With inotify, stamping may have to wait for the kernel's clock. It is left until the node looks at the times.
   if (!call.node.has_inotify) StampTimes(call.node, file.get(), status);
 }
 

@@ -249,26 +249,40 @@ bool IsInternet(const sockaddr_storage& address) {
   return address.ss_family == AF_INET || address.ss_family == AF_INET6;
 }
 
-// Gives the socket the next port, if it has none.
-void GiveInternetPort(NodeState& node, int socket, sockaddr_storage own) {
-  int type = 0;
-  socklen_t size = sizeof type;
-  getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &size);
-  if (PortOf(own) != 0 || (type != SOCK_STREAM && type != SOCK_DGRAM)) return;
-  // A port that waits out its last connection, for so long of wall time, is as good as free.
-  int before = 0;
-  const int reuse = 1;
-  size = sizeof before;
-  getsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &before, &size);
-  setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &reuse, sizeof reuse);
-  BindToNextPort(node, socket, &own);
-  setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &before, sizeof before);
-}
-
 bool IsSet(int socket, int option) {
   int value = 0;
   socklen_t size = sizeof value;
   return getsockopt(socket, SOL_SOCKET, option, &value, &size) == 0 && value != 0;
+}
+
+bool HasTimeWait(const NodeState& node) { return !node.pid_namespace || node.config->allow_network; }
+
+// Linux gives a free TCP port to only one socket, even if sockets allow reuse. But gyre names the port, so the options
+// must be off during the bind. A datagram socket needs SO_REUSEPORT at its bind. In the machine's network, TIME_WAIT
+// lasts in real time, so SO_REUSEADDR is on there. Returns 0 or an errno.
+int BindToFreePort(NodeState& node, int socket, sockaddr_storage* address) {
+  const int reuses_address = IsSet(socket, SO_REUSEADDR);
+  const int has_time_wait = HasTimeWait(node);
+  int type = 0;
+  socklen_t size = sizeof type;
+  if (IsSet(socket, SO_REUSEPORT)) getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &size);
+  const auto allow = [&](int of_address, int of_port) {
+    if (reuses_address != has_time_wait) setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &of_address, sizeof of_address);
+    if (type == SOCK_STREAM) setsockopt(socket, SOL_SOCKET, SO_REUSEPORT, &of_port, sizeof of_port);
+  };
+  allow(has_time_wait, 0);
+  const int error = BindToNextPort(node, socket, address);
+  allow(reuses_address, 1);
+  return error;
+}
+
+// Gives the socket the next port, if it has none.
+void GiveInternetPort(NodeState& node, int socket, sockaddr_storage own) {
+  if (PortOf(own) != 0) return;
+  int type = SOCK_STREAM;
+  socklen_t size = sizeof type;
+  if (node.config->allow_network) getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &size);  // it may be a raw socket
+  if (type == SOCK_STREAM || type == SOCK_DGRAM) BindToFreePort(node, socket, &own);
 }
 
 // Names a socket without a name, where the kernel would do so in this call, and draw the name.
@@ -454,7 +468,10 @@ std::optional<int> BindToOwnChoice(Call& call, int socket, sockaddr_storage addr
   const bool any = reinterpret_cast<const sockaddr_in&>(address).sin_addr.s_addr == INADDR_ANY;
   if (address.ss_family == AF_UNSPEC && domain == AF_INET && any) address.ss_family = AF_INET;
   const bool whole = size >= (address.ss_family == AF_INET6 ? kLeastOfSix : sizeof(sockaddr_in));
-  if (IsInternet(address) && PortOf(address) == 0 && whole) return BindToNextPort(call.node, socket, &address);
+  if (IsInternet(address) && PortOf(address) == 0 && whole) {
+    // In the machine's network, a later listen would fail on a port in TIME_WAIT.
+    return (HasTimeWait(call.node) ? BindToNextPort : BindToFreePort)(call.node, socket, &address);
+  }
   const auto& netlink = reinterpret_cast<const sockaddr_nl&>(address);
   if (address.ss_family == AF_NETLINK && size >= sizeof netlink && netlink.nl_pid == 0) {
     return BindToNetlinkPort(*call.thread.process, socket, netlink);

@@ -109,6 +109,14 @@ bool WriteTimes(NodeState& node, int file, const struct stat& status, const time
   return twin.valid() && SetTimes(twin.get(), S_ISLNK(status.st_mode), times);
 }
 
+// A watcher would get an event if gyre replaced the file's times. A test may rename what it watches, so all its files
+// count. A server's files count only by their paths, because each look can cost a tick of the kernel's timer.
+bool MayBeWatched(const NodeState& node, int file) {
+  if (node.watched_paths.empty() || node.spec->command.has_value()) return !node.watched_paths.empty();
+  const std::string path = PathOfDescriptor(file);
+  return node.watched_paths.contains(path) || node.watched_paths.contains(path.substr(0, path.rfind('/')));
+}
+
 // A restored file takes precedence over a deleted file of a lower layer, so the order of the table does not matter.
 template <typename Value>
 void RenumberFiles(const Renumbering& numbers, absl::flat_hash_map<FileId, Value>* by_file) {
@@ -274,7 +282,9 @@ bool StampTimes(NodeState& node, int file, const struct stat& status) {
   FileTimes& known = TimesOfFile(node, status);
   // Stamping copies a file up, which a read by anyone on the machine must not cause.
   const bool read = !IsLayered(node, status.st_dev) && IsReal(node, FromTimespec(status.st_atim));
-  const bool changed = IsReal(node, FromTimespec(status.st_mtim)) && !FileOf(node, status).is_machines;
+  const int64_t modified = FromTimespec(status.st_mtim);
+  if (modified == known.real_change) return false;
+  const bool changed = IsReal(node, modified) && !FileOf(node, status).is_machines;
   const bool was_noted = known.written != kNever;
   const int64_t when = was_noted ? known.written : node.clock.FileTime();
   known.written = kNever;
@@ -282,7 +292,12 @@ bool StampTimes(NodeState& node, int file, const struct stat& status) {
   NoteVirtualTime(node, when);
   const timespec omit{0, UTIME_OMIT};
   const timespec times[2] = {read ? ToTimespec(when) : omit, changed ? ToTimespec(when) : omit};
-  if (!WriteTimes(node, file, status, times)) return false;
+  if (!MayBeWatched(node, file)) {
+    if (!WriteTimes(node, file, status, times)) return false;
+  } else if (changed) {
+    known.real_change = modified;
+    EarliestFileTime(modified);  // so that the next change has another mtime
+  }
   if (changed) known.changed = when;
   if (changed && !was_noted) known.status_changed = when;
   return true;

@@ -4,7 +4,7 @@
 // Its times are replaced in the file system itself: a time since the node's start by the machine's clock is one that
 // the kernel has set, and the first look at it after the change writes the virtual time over it. So times that the
 // node sets itself stay, and no table has to follow renames and links. Only ctime cannot be written, so it is kept in
-// a table by inode.
+// a table by inode. So is the mtime of a file that inotify may watch.
 #pragma once
 
 #include <sys/stat.h>

@@ -69,6 +69,7 @@ const Thread& ThreadOf(const NodeState& node, const Subject& subject) {
 std::string_view StateOf(const NodeState& node, const Subject& subject) {
   if (subject.is_zombie) return "Z (zombie)";
   const Thread& thread = ThreadOf(node, subject);
+  if (!subject.ours && thread.process->is_dying) return "R (running)";
   if (!subject.ours && thread.process->stopped) return "T (stopped)";
   return subject.ours || thread.state == ThreadState::kHeld ? "S (sleeping)" : "R (running)";
 }

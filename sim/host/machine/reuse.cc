@@ -31,7 +31,9 @@ void NumberReuse::BeforeBind(Call& call) {
   if (!ReadValue(call.pid(), call.args[1], &address) || address.sin_port != 0) return;
   if (address.sin_family != AF_INET && address.sin_family != AF_INET6) return;
   const auto is_likely = [](uint32_t, int64_t, Draw& draw) { return draw.Below(kBindsPerReuse) == 0; };
-  if (last_port_ != 0 && draws_.ChooseAt(call.thread, MachineProperty::kPortReuse, 0, is_likely) != 0) {
+  const bool skips_bound_ports = call.node.pid_namespace && !call.node.config->allow_network;
+  if (last_port_ != 0 && skips_bound_ports &&
+      draws_.ChooseAt(call.thread, MachineProperty::kPortReuse, 0, is_likely) != 0) {
     call.node.next_port = last_port_;
     draws_.Report(MachineProperty::kPortReuse, 1, &call.thread);
   }

@@ -21,6 +21,7 @@ struct FileTimes {
   int64_t changed = 0;              // the last change of its content, as far as a node has looked
   int64_t written = kNever;         // a write since then
   int64_t status_changed = kNever;  // ctime, if the file has changed in this run
+  int64_t real_change = kNever;     // the kernel's mtime that stands for `changed`, if gyre could not replace it
 };
 
 // Decides the modification time of a file from the user's project (files/project_files.h).

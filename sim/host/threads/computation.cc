@@ -33,6 +33,9 @@ constexpr uint32_t kSliceSpreadBits = 8;
 // A long busy loop costs less CPU time if it runs slower. The limit keeps a real computation within its timeouts.
 constexpr uint32_t kSlicesPerSlowdown = 64;
 constexpr uint32_t kMaxSlowdowns = 3;
+// An allocation with its share of a garbage collection then takes 100 to 500 ns. Large objects make short turns.
+constexpr int64_t kRestlessOperationsPerCharge = 4096;
+constexpr int64_t kMinRestlessOperationTime = 100;
 // A probe compares the state after so many operations, which is a whole number of rounds of most short loops.
 constexpr int64_t kOperationsPerProbe = 840;
 constexpr uint32_t kSlicesUntilProbe = 4;
@@ -66,6 +69,11 @@ bool FollowsLoading(const Call& call) {
 // Servers and clients count only locks. Their long computations stay free, so that they do not shift messages.
 bool IsTestCommand(const NodeState& node) {
   return node.spec->command.has_value() && node.spec->role != NodeRole::kClient;
+}
+
+int64_t SliceOfTurn(const NodeState& node) {
+  const uint32_t fraction = static_cast<uint32_t>(node.turns) * 0x9e3779b9U;  // multiples of the golden ratio
+  return kOperationsPerSlice + (fraction >> (32 - kSliceSpreadBits));
 }
 
 uint64_t DigestWithRegisters(const Thread& thread) {
@@ -117,9 +125,33 @@ bool IsChargeForCallsNear(const NodeState& node, const Thread& thread) {
   return thread.work.calls + CallDesk::kMaxCalls >= kCallsPerSlice && IsTestCommand(node);
 }
 
-void ResetWorkCounter(NodeState& node) {
-  const uint32_t fraction = static_cast<uint32_t>(node.turns) * 0x9e3779b9U;  // multiples of the golden ratio
-  node.clock.page->work_left = kOperationsPerSlice + (fraction >> (32 - kSliceSpreadBits));
+void ResetWorkCounter(NodeState& node) { node.clock.page->work_left = SliceOfTurn(node); }
+
+bool ChargeShortTurn(NodeState& node, const Thread& thread) {
+  Process& process = *thread.process;
+  if (!process.linked_by_go || !process.work.is_sought || process.is_build_tool || !IsTestCommand(node)) return false;
+  const int64_t left = node.clock.page->work_left;
+  if (left <= kOperationsPerProbe || thread.state == ThreadState::kDead || node.config->charges_real_time) return false;
+  int64_t& operations = process.work.restless_operations;
+  operations += SliceOfTurn(node) - left;
+  if (operations < kOperationsPerSlice + kRestlessOperationsPerCharge) return false;
+  PROBE("work: short turns are charged");
+  node.clock.AddWork(std::max(kSliceTime, (operations - kOperationsPerSlice) * kMinRestlessOperationTime));
+  operations = kOperationsPerSlice;
+  return true;
+}
+
+void NoteRest(NodeState& node) {
+  // The collector itself sleeps for some microseconds.
+  if (!IsTestCommand(node) || NextDeadline(node) - node.now() < kMillisecond / 2) return;
+  for (const auto& process : node.processes) {
+    const auto is_busy = [&](const auto& thread) {
+      return thread->process == process.get() && thread->state != ThreadState::kDead &&
+             (thread->state == ThreadState::kRunnable || thread->wait->computes);
+    };
+    int64_t& operations = process->work.restless_operations;
+    if (operations > 0 && std::ranges::none_of(node.threads, is_busy)) operations = 0;
+  }
 }
 
 bool IsWorkUsedUp(const Call& call) { return call.nr == SYS_sched_yield && call.node.clock.page->work_left <= 0; }
@@ -135,7 +167,8 @@ Outcome ChargeWork(Call& call) {
     call.node.clock.page->work_left = kOperationsPerProbe;
     return Return(0);
   }
-  const uint32_t slowdowns = std::min(work.slices++ / kSlicesPerSlowdown, kMaxSlowdowns);
+  const uint32_t slowdowns =
+      std::min(work.slices++ / kSlicesPerSlowdown, call.node.config->charges_real_time ? 0 : kMaxSlowdowns);
   if (work.idle_slices == 0) {
     return Hold(call, std::make_unique<SliceWait>(), call.node.clock.DeadlineAfter(kSliceTime << slowdowns));
   }

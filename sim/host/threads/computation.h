@@ -21,6 +21,11 @@ bool IsChargeForCallsNear(const NodeState& node, const Thread& thread);
 
 // Call it at the start of each turn.
 void ResetWorkCounter(NodeState& node);
+// Go's garbage collector ends the turns of an allocating loop before they use up a slice. In a test command, such turns
+// add up until the process rests. Call it after each turn. Returns true if L has advanced.
+bool ChargeShortTurn(NodeState& node, const Thread& thread);
+// Call it when the node is quiescent.
+void NoteRest(NodeState& node);
 // Whether the work counter made this call.
 bool IsWorkUsedUp(const Call& call);
 // Holds the thread for the time that the counted operations stand for.

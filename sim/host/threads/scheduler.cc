@@ -543,7 +543,8 @@ bool Runner::Run() {
     // Counted work may have used up the step. It must end here, and not between the next thread's check that a call
     // cannot block and the call itself.
     const bool counts_work = node_.spec->command.has_value() || node_.config->PausesAnywhere();
-    if (counts_work && (turn == Turn::kYielded || turn == Turn::kLate) && !IsOver() && limits_.TimeIsUp()) return true;
+    const bool took_time = ChargeShortTurn(node_, thread) || turn == Turn::kYielded || turn == Turn::kLate;
+    if (counts_work && took_time && !IsOver() && limits_.TimeIsUp()) return true;
     ForgetTheDead(node_);
     if (!node_.probe_needed) continue;
     TakeKernelSignals(node_);
@@ -557,7 +558,9 @@ bool Runner::Run() {
 bool RunUntilQuiescent(NodeState& node, Watchdog& watchdog, const StartDelays& start_delays) {
   const bool cut_off = Runner(node, watchdog, start_delays).Run();
   const bool is_quiescent = !cut_off && node.run_queue.empty() && !node.death.has_value() && !node.stuck.has_value();
-  if (!is_quiescent) {
+  if (is_quiescent) {
+    NoteRest(node);
+  } else {
     node.out.Drain();
     node.err.Drain();
   }

@@ -21,7 +21,12 @@ constexpr uint32_t kReadsPerDoublingOfInterpreter = 1024;
 constexpr uint32_t kMaxPriceDoublings = 10;
 // A loop that outlasts this probably does not wait for the clock. It then pays about as much as the probe has proved.
 constexpr int64_t kMaxChargeOfLoop = kSecond + kSecond / 10;
-constexpr int64_t kProvedPrice = 16 * kTick;
+constexpr uint32_t kProvedDoublings = 4;
+// A test that takes a timestamp for each item looks like such a loop, and may assert on the elapsed time. So a test
+// command gets a longer probe. It pays more than the proved price only if a round outlasts that probe, and more slowly.
+constexpr uint32_t kMoreDoublingsOfTest = 2;
+constexpr int32_t kProbeStepsOfTest = kProbeSteps << kMoreDoublingsOfTest;
+constexpr uint32_t kReadsPerDoublingOfTest = 512;
 // Go preempts a loop every 10 ms, and may move it to another thread. The loop keeps its price if it soon continues.
 constexpr int64_t kTimeToResumeLoop = 3 * kMillisecond;
 constexpr uint32_t kReadsToResumeLoop = 12;
@@ -39,17 +44,18 @@ void CountTurnOfReads(const NodeState& node, Thread& thread, int64_t reads) {
   if (reads < kMinReadsOfTurn || node.now() < loop.until || node.config->charges_real_time) return;
   if (streak.turns++ < kTurnsUntilProbe << std::min(loop.probes, kMaxProbeDoublings)) return;
   ++loop.probes;
-  streak.probe_steps = kProbeSteps;
+  streak.probe_steps = node.spec->command.has_value() ? kProbeStepsOfTest : kProbeSteps;
 }
 
 void CountProbeStep(const NodeState& node, Thread& thread) {
   int32_t& steps = thread.work.streak.probe_steps;
-  if (steps == 0 || --steps > 0) return;
+  if (steps == 0 || (--steps > 0 && steps != kProbeStepsOfTest - kProbeSteps)) return;
   Process& process = *thread.process;
   const bool interprets = process.code_changes_unseen || FindPython(process.pid).has_value();
   process.work.timed_loop = {.probes = process.work.timed_loop.probes,
                              .reads_per_doubling = interprets ? kReadsPerDoublingOfInterpreter : kReadsPerDoubling,
-                             .until = node.now() + kTimeToResumeLoop};
+                             .until = node.now() + kTimeToResumeLoop,
+                             .outlasts_probe = steps == 0};
 }
 
 void StopReadsOfTimedLoop(NodeState& node, const Thread& thread) {
@@ -60,8 +66,14 @@ void ChargeTimedLoop(const Call& call) {
   call.thread.work.streak.probe_steps = 0;
   TimedLoop& loop = call.thread.process->work.timed_loop;
   if (call.node.now() >= loop.until || !ClockReadBy(call) || ++StreakOf(call.thread).reads < kReadsToResumeLoop) return;
-  const uint32_t doublings = std::min(loop.reads++ / loop.reads_per_doubling, kMaxPriceDoublings);
-  const int64_t price = loop.charged < kMaxChargeOfLoop ? kTick << doublings : kProvedPrice;
+  uint32_t doublings = loop.reads++ / loop.reads_per_doubling;
+  if (call.node.spec->command.has_value()) {
+    constexpr uint32_t kProved = kProvedDoublings + kMoreDoublingsOfTest;
+    const uint32_t further_reads = loop.reads - std::min(loop.reads, kProved * loop.reads_per_doubling);
+    doublings = std::min(doublings, kProved + further_reads / kReadsPerDoublingOfTest);
+  }
+  doublings = std::min(doublings, loop.outlasts_probe ? kMaxPriceDoublings : kProvedDoublings);
+  const int64_t price = kTick << (loop.charged < kMaxChargeOfLoop ? doublings : kProvedDoublings);
   call.node.clock.AddWork(price);
   loop.charged += price;
   loop.until = call.node.now() + kTimeToResumeLoop;

@@ -15,7 +15,8 @@ struct TimedLoop {
   uint32_t reads_per_doubling = 0;
   uint32_t reads = 0;  // that were charged since the last probe
   int64_t charged = 0;
-  int64_t until = 0;  // the loop is over unless it reads the clock before
+  int64_t until = 0;            // the loop is over unless it reads the clock before
+  bool outlasts_probe = false;  // the length of a round is not known
 };
 
 // The clock reads of a thread since its last digested system call.
@@ -28,10 +29,11 @@ struct ReadStreak {
 
 struct ProcessWork {
   TimedLoop timed_loop;
-  bool is_loaded = false;   // its libraries are mapped and relocated
-  bool is_sought = false;   // gyre has tried to install the work counter
-  bool has_waited = false;  // for its parent to set a timeout
-  int64_t real_time = 0;    // ns of real CPU time at its last system call, with HostConfig::charges_real_time
+  int64_t restless_operations = 0;  // counted in short turns, since all its threads last waited
+  bool is_loaded = false;           // its libraries are mapped and relocated
+  bool is_sought = false;           // gyre has tried to install the work counter
+  bool has_waited = false;          // for its parent to set a timeout
+  int64_t real_time = 0;            // ns of real CPU time at its last system call, with HostConfig::charges_real_time
   // By the address of each instruction of the counting code, which no unwind table describes.
   std::map<uint64_t, CodeOrigin> origins;
 };

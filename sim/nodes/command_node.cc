@@ -138,6 +138,7 @@ class CommandNode : public Node {
     if (!is_cut_ && may_be_empty && ReportsNoTests(tail_, reports, is_plain_script)) tests_.ran_no_test = true;
     if (!is_cut_ && !death.by_signal && death.code == 1 && RejectsEmptySelection(tail_, reports))
       tests_.ran_no_test = true;
+    if (tests_.lists_failures) tests_.output = tail_;
     // A client may run many times.
     for (std::string& test :
          std::exchange(tests_.list, ListTests(is_cut_ ? std::string_view() : tail_, reports)).tolerated) {

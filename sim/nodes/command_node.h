@@ -15,6 +15,7 @@ struct TestsOfCommand {
   TestResults results = {};     // of the runs that failed
   TestList list = {};           // of the last run
   bool ran_no_test = false;     // a run's test runner reported that no test ran
+  std::string output = {};      // of the last run, with `lists_failures`
 };
 
 // The `run` request starts `program`. The response is sent when the program exits, with its exit status and the end of

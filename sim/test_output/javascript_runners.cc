@@ -25,10 +25,12 @@ TestFailure OfTapResult(Lines section) {
   test = test.substr(0, test.rfind(" # time="));
   if (LineAt(section, 1) != "---") return WithMessage(test, "");
   const Lines report = section.subspan(0, FindPrefix(section, 0, "..."));
-  const size_t error = FindPrefix(report, 0, "error: ");
-  const std::string_view value = TextAfter(LineAt(report, error), "error: ");
+  size_t error = FindPrefix(report, 0, "error: ");
+  if (error == report.size()) error = FindPrefix(report, 0, "message: ");
+  const std::string_view value = TextAfter(LineAt(report, error), ": ");
   if (value.starts_with('|')) return WithMessage(test, MessageAt(report, error + 1));
-  return WithMessage(test, value.size() < 2 ? value : value.substr(1, value.size() - 2));
+  const bool is_quoted = value.size() > 1 && Contains("'\"`", value.substr(0, 1));
+  return WithMessage(test, is_quoted ? value.substr(1, value.size() - 2) : value);
 }
 
 bool IsAnnounced(Lines lines, std::string_view test) {

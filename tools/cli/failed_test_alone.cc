@@ -87,7 +87,7 @@ class TestAloneSearch {
   TestAloneSearch(const WhyLateRequest& request, const Console& console) : request_(request), console_(console) {}
 
   absl::StatusOr<StoredCause> Explain(const RunConfig& failing, const WholeRun& run, const RunConfig& alone,
-                                      const std::string& test) {
+                                      const FailureGate& test) {
     const bool is_large = run.decisions > kMaxDecisionsOfWholeFirst;
     std::optional<StoredCause> of_test = is_large ? ExplainAlone(alone, test) : std::nullopt;
     const absl::StatusOr<StoredCause> first =
@@ -123,15 +123,14 @@ class TestAloneSearch {
     return request;
   }
 
-  std::optional<RunConfig> FindFailingSeed(const RunConfig& alone, const std::string& test) const {
+  std::optional<RunConfig> FindFailingSeed(const RunConfig& alone, const FailureGate& test) const {
     StatusLine progress(console_);
     Trials trials(WithTime(2).search);
     trials.progress = [&] {
       progress.ShowOrLog(Concat("Running only the failed test: ", Counted(trials.runs(), "seed")));
     };
     PauseAimer aimer(alone);
-    const FailureGate gate = {.test = test};
-    const auto fails = [&](const RunSummary& run) { return gate.IsIn(run); };
+    const auto fails = [&](const RunSummary& run) { return test.IsIn(run); };
     const TriedSeeds tried =
         TrySeeds({.count = kSeedsOfTestAlone, .jobs = request_.search.pool.count(), .is_last = fails}, &aimer, &trials);
     if (tried.runs.empty() || !fails(tried.runs.rbegin()->second)) return std::nullopt;
@@ -139,12 +138,12 @@ class TestAloneSearch {
   }
 
   // A test that fails alone without any pause depends on the other tests, which is not the failure to explain.
-  std::optional<StoredCause> ExplainAlone(const RunConfig& alone, const std::string& test) const {
+  std::optional<StoredCause> ExplainAlone(const RunConfig& alone, const FailureGate& test) const {
     const std::optional<RunConfig> failing = HasTime() ? FindFailingSeed(alone, test) : std::nullopt;
     if (!failing.has_value()) return std::nullopt;
     WhyLateRequest request = WithTime(1);
-    request.test = test;
-    request.others_pass = true;
+    request.test = test.test;
+    request.others = {.has_pass = true};
     absl::StatusOr<StoredCause> found = FindWhyLate(*failing, request, console_);
     if (!NeedsPauses(found)) return std::nullopt;
     found->alone = Concat("This explains the failed test alone:  ", ShellCommand(*failing), "\n");
@@ -169,7 +168,8 @@ absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const Run
   TestAloneSearch search(request, console);  // its time budget begins here
   const WholeRun whole = RunWhole(failing);
   const std::optional<RunConfig> alone = WithOnlyTest(command, whole.output, test);
-  return alone.has_value() ? search.Explain(failing, whole, *alone, test) : FindWhyLate(failing, request, console);
+  return alone.has_value() ? search.Explain(failing, whole, *alone, FailureGate::Of(run, test))
+                           : FindWhyLate(failing, request, console);
 }
 
 }  // namespace gyre

@@ -1,12 +1,14 @@
 // `gyre run`: a user's command under one seed after another, until it fails.
 #include "tools/run/run.h"
 #include "tools/base/plural.h"
+#include "tools/cli/suite_failures.h"
 
 #include <unistd.h>
 
 #include <chrono>
 #include <cstdio>
 #include <map>
+#include <set>
 
 #include "absl/strings/str_format.h"
 #include "sim/base/colors.h"
@@ -17,14 +19,11 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/coverage_file.h"
-#include "tools/cli/failed_test_alone.h"
 #include "tools/cli/stored_run.h"
-#include "tools/cli/why_late.h"
 #include "tools/explain/command_hints.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/results.h"
 #include "tools/explain/story/evidence.h"
-#include "tools/explain/story/pause_story.h"
 #include "tools/explain/suite_report.h"
 #include "tools/explain/sweep_report.h"
 #include "tools/resolve/run_options.h"
@@ -55,8 +54,9 @@ struct RunCommandOptions {
       {.name = "seeds", .takes = "A-B", .help = "Seeds to try (default: 1-100, or more if seeds share a start)"});
   bool doublecheck =
       Option(&doublecheck, false, {.name = "doublecheck", .help = "With --seed: run twice and compare the runs"});
-  bool keep_going =
-      Option(&keep_going, false, {.name = "keep-going", .help = "Try all seeds, and list each flaky test"});
+  bool keep_going = Option(&keep_going, false, {.name = "keep-going", .help = "Try all seeds, and sort all failures"});
+  std::string match =
+      Option(&match, "", {.name = "match", .takes = "TEXT", .help = "Search on until a failure has this text"});
   std::vector<std::string> ignore = Option(&ignore, {},
                                            {.name = "ignore",
                                             .takes = "TEXT",
@@ -106,15 +106,6 @@ class CommandOutput {
   bool is_cut_ = false;
 };
 
-// Makes the run unknown if it fails only because of gyre's clock.
-bool ExcuseIfVirtualTime(const PauseCause& cause, RunSummary* run) {
-  if (cause.kind != PauseCause::Kind::kVirtualTime) return false;
-  run->valid = Validity::kUnknown;
-  run->failure = {"virtual-time"};
-  run->text = PauseSentence(cause);
-  return true;
-}
-
 class CommandRuns {
  public:
   CommandRuns(RunConfig config, const RunCommandOptions& options, const Console& console, bool may_share)
@@ -135,7 +126,15 @@ class CommandRuns {
     }
     const std::string name = config_.program.bin.substr(config_.program.bin.rfind('/') + 1);
     if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(name));
-    if (options_.json && last_.has_value()) console_.PrintLines(Concat(ToJson(*last_).Dump(), "\n"));
+    if (options_.json && last_.has_value()) {
+      Json result = ToJson(*last_);
+      if (!options_.seed) {
+        result.Set("failures", suite_.ToJson());
+        result.Set("seeds_tried", suite_.seeds());
+        result.Set("out_of_time", is_out_of_time_);
+      }
+      console_.PrintLines(Concat(result.Dump(), "\n"));
+    }
     if (!options_.report.junit.empty()) {
       const absl::Status written =
           WriteFileAtomically(options_.report.junit, options_.keep_going ? suite_.JUnit(name) : report_.JUnit(name));
@@ -156,8 +155,10 @@ class CommandRuns {
 
   void Count(const RunSummary& summary, ExitStatus status) {
     const std::string again = ShellCommand(WithSeed(summary.seed));
-    report_.Add({summary.seed, status, summary, summary.text, again, again, "", false, kRules, {}});
-    last_ = summary;
+    const std::string sorted = suite_.TextOfSeed(summary.seed);
+    report_.Add(
+        {summary.seed, status, summary, sorted.empty() ? summary.text : sorted, again, again, "", false, kRules, {}});
+    if (status == report_.status()) last_ = summary;
     last_->unpaused = report_.unpaused();
     if (!summary.docker.has_value()) return;
     if (!docker_.has_value()) docker_.emplace();
@@ -241,6 +242,14 @@ class CommandRuns {
     return run->status;
   }
 
+  // Seed 1 has no pauses. Only other seeds show whether its failures are flaky, and those must not hide other tests.
+  bool EndsSearch(const RunSummary& run) {
+    return !options_.keep_going && std::ranges::any_of(suite_.Wanted(), [&](const SuiteReport::Entry* each) {
+      return each->first.seed != kCalibrationSeed || each->first.valid != Validity::kInvalid ||
+             each->gate.IsAbsentFrom(run) || suite_.seeds() >= kSeedsOfAlways;
+    });
+  }
+
   // Runs the seeds in order, up to the first that ends the search. A running seed may finish after the time budget.
   absl::StatusOr<std::map<uint64_t, RunSummary>> RunSeeds() {
     StatusLine progress(console_);
@@ -248,16 +257,22 @@ class CommandRuns {
     Trials trials(options_.search.pool, Clock::time_point::max());
     trials.describe = Describe;
     trials.lines = &lines_;
-    const auto is_last = [&, done = 0](const RunSummary& run) mutable {
-      progress.Show(absl::StrFormat("%s, %.0f s", Counted(++done, "seed"), seconds()));
-      return (!options_.keep_going && !suite_.Accepts(run)) ||
-             Clock::now() - start_ >= std::chrono::nanoseconds(options_.search.time_budget.ns());
+    trials.wanted_text = options_.match;
+    const auto is_last = [&](const RunSummary& run) {
+      const std::string news = suite_.Add(run);
+      if (EndsSearch(run)) return true;
+      if (!news.empty()) {
+        progress.Clear();
+        PrintList(news);
+      }
+      progress.Show(absl::StrFormat("%s, %.0f s", Counted(suite_.seeds(), "seed"), seconds()));
+      return is_out_of_time_ = Clock::now() - start_ >= std::chrono::nanoseconds(options_.search.time_budget.ns());
     };
     const uint64_t count = std::min(options_.seeds.last - options_.seeds.first, kBillion) + 1;
     TriedSeeds tried =
         TrySeeds({options_.seeds.first, count, !options_.has_seeds, may_share_, options_.search.pool.count(), is_last},
                  &aimer_, &trials);
-    planned_seeds_ = tried.planned;
+    is_out_of_time_ = is_out_of_time_ && suite_.seeds() < tried.planned;
     has_shared_ = trials.has_shared();
     if (!trials.failure().ok() && !Interrupted()) return trials.failure();
     return std::move(tried.runs);
@@ -266,19 +281,19 @@ class CommandRuns {
   absl::StatusOr<ExitStatus> Search() {
     const absl::StatusOr<std::map<uint64_t, RunSummary>> runs = RunSeeds();
     if (!runs.ok()) return runs.status();
-    for (const auto& [seed, run] : *runs) suite_.Add(run);
+    for (SuiteReport::Entry& each : suite_.entries()) each.command = ShellCommand(WithSeed(each.first.seed));
     const RunSummary* leaky = nullptr;
     const bool accepts_all = std::ranges::all_of(*runs, [&](const auto& each) { return suite_.Accepts(each.second); });
     std::string unproven = accepts_all && suite_.passed() == 0 ? suite_.WhyUnproven() : "";
     if (!runs->empty() && suite_.passed() == runs->size() && SkipsAllTests(runs->begin()->second))
       unproven = kAllSkipped;
     for (auto [seed, run] : *runs) {
-      if (!suite_.Accepts(run)) return options_.keep_going ? ListFailures() : TellFailure(run, suite_.passed());
+      if (!suite_.Accepts(run)) continue;
       if (!unproven.empty()) run.text = unproven;
       Count(run, unproven.empty() ? ExitStatus::kValid : ExitStatus::kUnknown);
       if (leaky == nullptr && !run.leak.empty()) leaky = &runs->at(seed);
     }
-    const bool is_cut = suite_.seeds() < planned_seeds_ && !Interrupted();
+    if (!accepts_all) return TellFailures(*runs);
     const uint64_t passed = suite_.passed();
     const uint64_t ignored = suite_.seeds() - passed;
     console_.Print(absl::StrFormat("%s passed%s (%.1f s), with thread pauses of up to %s.\n", Counted(passed, "seed"),
@@ -291,77 +306,79 @@ class CommandRuns {
     }
     if (passed == 0 && ignored > 0) console_.Print("No seed passed outright, but the runner ran the whole suite.\n");
     if (docker_.has_value()) console_.Print(DockerTotals(config_, *docker_));
-    if (!Interrupted()) console_.Print(AdviceAfterPass(config_, suite_.seeds(), is_cut));
+    if (!Interrupted()) console_.Print(AdviceAfterPass(config_, suite_.seeds(), is_out_of_time_));
     if (leaky != nullptr) PrintLeak(*leaky);
     return ExitStatus::kValid;
   }
 
-  ExitStatus ListFailures() {
-    console_.Print(
-        absl::StrFormat("Ran %s (%.1f s). These tests failed:\n", Counted(suite_.seeds(), "seed"), seconds()));
-    std::fflush(console_.out);
-    for (SuiteReport::Test& test : suite_.tests()) {
-      if (test.is_ignored) continue;
-      if (IsOwnFault(test.first)) return Worst(report_.status(), ExitStatus::kUnknown);
-      Count(test.first, Examine(&test));
-    }
-    // In a file, each test keeps its own lines for grep.
-    const std::string list = suite_.FailedText();
+  // In a file, each failure keeps its own lines for grep.
+  void PrintList(const std::string& list) const {
     console_.PrintLines(isatty(fileno(console_.out)) != 0 ? WrapProse(list, console_.columns) : list);
-    return report_.status();
-  }
-
-  // Finds the cause of the test's first failure.
-  ExitStatus Examine(SuiteReport::Test* test) {
-    const RunSummary& first = test->first;
-    test->command = ShellCommand(WithSeed(first.seed));
-    // The run's text has only the message of its first failed test.
-    const bool has_message = test->name.empty() || test->name == first.failed_tests.names[0];
-    test->why =
-        has_message ? EscapeForTerminal(first.text) : "The cause is unknown. The seed's output has the message.";
-    if (first.valid != Validity::kInvalid || Interrupted()) return StatusOf(first);
-    const WhyLateRequest request{options_.search, options_.place.store, test->failures < suite_.seeds(), test->name};
-    const absl::StatusOr<StoredCause> found =
-        FindWhyTestFails(config_, aimer_.ConfigOf(first.seed), first, request, console_);
-    const bool differs = found.ok() ? found->digest != first.digest : absl::IsFailedPrecondition(found.status());
-    if (differs && first.leak.empty()) {
-      test->why = "NOT REPRODUCED: a second run of this seed behaved differently.";
-      return ExitStatus::kNotReproduced;
-    }
-    if (found.ok()) {
-      test->why = DelaySentence(*found->cause.pauses, " ") + PauseSentence(*found->cause.pauses);
-      test->delay = NeededDelay(*found->cause.pauses);
-      test->alone = found->alone;
-      test->table = PauseTable(*found->cause.pauses) + found->advice;
-    }
-    if (found.ok() && found->run.ok()) {
-      test->replay = Concat(ProgramName(), " replay ", ShellWord(*found->run));
-    } else {
-      console_.Complain(found.ok() ? found->run.status() : found.status());
-    }
-    return found.ok() && ExcuseIfVirtualTime(*found->cause.pauses, &test->first) ? ExitStatus::kUnknown
-                                                                                 : ExitStatus::kInvalid;
-  }
-
-  // The test to explain if the run's first failure may be an ignored one.
-  std::string FirstTestNotIgnored() {
-    for (const SuiteReport::Test& test : suite_.tests()) {
-      if (!test.is_ignored && !options_.ignore.empty()) return test.name;
-    }
-    return "";
-  }
-
-  absl::StatusOr<ExitStatus> TellFailure(const RunSummary& first, uint64_t passed) {
-    const bool fails = first.valid == Validity::kInvalid;
-    console_.Print(absl::StrFormat("Seed %d %s%s (%.1f s).\n\n", first.seed,
-                                   fails ? Painted(Paint::kInvalid, "fails", console_.colour) : "has no verdict",
-                                   passed == 0 ? "" : Concat(", after ", passed, " that passed"), seconds()));
     std::fflush(console_.out);
-    if (!fails) {
-      Count(first, StatusOf(first));
-      console_.Print(
-          Concat(EscapeForTerminal(first.text), "\nTo see its output:  ", ShellCommand(WithSeed(first.seed)), "\n"));
-      return StatusOf(first);
+  }
+
+  // Counts each seed with a new failure, and that of `told` last. A run that fails only by gyre's clock is unknown.
+  void CountFailures(const SuiteReport::Entry* told) {
+    std::map<std::pair<bool, uint64_t>, RunSummary> seeds;
+    for (const SuiteReport::Entry& each : suite_.entries()) {
+      if (each.is_ignored) continue;
+      const bool is_told = told != nullptr && told->first.seed == each.first.seed;
+      const auto [run, is_new] = seeds.try_emplace({is_told, each.first.seed}, each.first);
+      if (each.kind != FailureClass::kSimulation) {
+        run->second = is_told ? told->first : each.first;
+      } else if (is_new) {
+        run->second.valid = Validity::kUnknown;
+        run->second.failure = {"virtual-time"};
+        if (!each.why.empty()) run->second.text = each.why;
+      }
+    }
+    for (const auto& [seed, run] : seeds) Count(run, StatusOf(run));
+  }
+
+  absl::StatusOr<ExitStatus> TellFailures(const std::map<uint64_t, RunSummary>& runs) {
+    const double search_seconds = seconds();
+    const std::vector<SuiteReport::Entry*> wanted = suite_.Wanted();
+    if (options_.keep_going || wanted.empty() || is_out_of_time_) {
+      PrintList(absl::StrFormat("Ran %s (%.1f s)%s.%s\n", Counted(suite_.seeds(), "seed"), search_seconds,
+                                is_out_of_time_ ? ", until --time-budget ran out" : "",
+                                wanted.empty() ? " No failure has the text of --match." : ""));
+    }
+    const std::vector<SuiteFailure> failures = SortFailures(wanted, runs, &aimer_, options_.search, console_);
+    const SuiteReport::Entry* told = options_.keep_going || wanted.empty() ? nullptr : failures[0].entry;
+    ExitStatus status = ExitStatus::kValid;
+    if (told != nullptr) {
+      const auto passes_before = [&](const auto& each) {
+        return each.first < told->first.seed && each.second.valid == Validity::kValid;
+      };
+      const int64_t passed = std::ranges::count_if(runs, passes_before);
+      const bool fails = told->first.valid == Validity::kInvalid;
+      PrintList(absl::StrFormat("Seed %d %s%s (%.1f s).\n\n", told->first.seed,
+                                fails ? Painted(Paint::kInvalid, "fails", console_.colour) : "has no verdict",
+                                passed == 0 ? "" : Concat(", after ", passed, " that passed"), search_seconds));
+      absl::StatusOr<ExitStatus> ended = TellFailure(failures[0]);
+      if (!ended.ok() || *ended != ExitStatus::kValid) return ended;
+    } else if (!wanted.empty()) {
+      std::set<uint64_t> checked;
+      for (const SuiteReport::Entry* each : wanted) {
+        if (lines_.has_breakpoints && checked.insert(each->first.seed).second && IsOwnFault(each->first)) {
+          return ExitStatus::kUnknown;
+        }
+      }
+      if (!ExplainFailures(config_, failures, request_, console_)) status = ExitStatus::kNotReproduced;
+    }
+    if (!wanted.empty() && (told == nullptr || options_.match.empty())) PrintList(suite_.FailedText(told));
+    if (told != nullptr && !told->gate.test.empty())
+      console_.Print("To look for more flaky tests, add --keep-going.\n");
+    CountFailures(told);
+    return Worst(status, report_.status());
+  }
+
+  // Prints the output and the cause. Returns kValid, unless the result of the whole search is void.
+  absl::StatusOr<ExitStatus> TellFailure(const SuiteFailure& failure) {
+    const RunSummary first = failure.entry->first;
+    if (first.valid != Validity::kInvalid) {
+      console_.Print(Concat(EscapeForTerminal(first.text), "\nTo see its output:  ", failure.entry->command, "\n"));
+      return ExitStatus::kValid;
     }
     const RunConfig config = aimer_.ConfigOf(first.seed);
     const absl::StatusOr<StoredRun> again = Show(config, false);
@@ -379,34 +396,32 @@ class CommandRuns {
       return ExitStatus::kNotReproduced;
     }
     console_.Print(Concat(first.leak.empty() ? "Reproduce it:  " : "Run it again:  ", ShellCommand(config), "\n\n"));
+    if (first.failed_tests.names.size() > 1 && !failure.entry->gate.test.empty()) {
+      console_.Print(EscapeForTerminal(Concat(failure.entry->gate.test, ": ", failure.entry->message)) + "\n");
+    }
     std::fflush(console_.out);
-    const WhyLateRequest request{options_.search, options_.place.store, passed > 0, FirstTestNotIgnored()};
     const absl::StatusOr<Cause> cause =
-        TellWhyLate(config, FindWhyTestFails(config_, config, first, request, console_), request, console_);
+        TellWhyLate(config, ExplainFailure(config_, failure, request_, console_), request_, console_);
     if (!cause.ok()) console_.Complain(cause.status());
-    RunSummary counted = again->record.result.valid == Validity::kInvalid ? again->record.result : first;
-    const bool is_excused = cause.ok() && ExcuseIfVirtualTime(*cause->pauses, &counted);
-    Count(counted, is_excused ? ExitStatus::kUnknown : ExitStatus::kInvalid);
-    if (is_excused) return ExitStatus::kUnknown;
-    if (cause.ok() && cause->pauses->kind == PauseCause::Kind::kAlways) {
+    if (again->record.result.valid == Validity::kInvalid) failure.entry->first = again->record.result;
+    if (failure.entry->kind == FailureClass::kAlways) {
       const std::string hint = HintForCommand(config_, again->result);
       console_.Print(hint.empty() ? HintOfWithheldSecrets(config_.program.env) : hint);
-    } else if (!first.failed_tests.names.empty()) {
-      console_.Print("To look for more flaky tests, add --keep-going.\n");
     }
-    return ExitStatus::kInvalid;
+    return ExitStatus::kValid;
   }
 
   const RunConfig config_;
   const RunCommandOptions& options_;
   const Console& console_;
   const Clock::time_point start_ = Clock::now();
+  const WhyLateRequest request_{options_.search, options_.place.store};
   PauseAimer aimer_{config_};
   const bool may_share_;  // seeds may continue from a snapshot
   bool has_shared_ = false;
-  uint64_t planned_seeds_ = 0;
+  bool is_out_of_time_ = false;
   SweepReport report_{true};
-  SuiteReport suite_{options_.ignore};
+  SuiteReport suite_{options_.ignore, options_.match};
   LineReport lines_{!options_.coverage.empty()};
   std::optional<RunSummary> last_;
   std::optional<DockerUse> docker_;  // of all counted seeds
@@ -423,6 +438,9 @@ absl::Status CheckRunWords(const CommandLine<RunCommandOptions>& line) {
   }
   if (is_given("seed") && (is_given("keep-going") || is_given("ignore"))) {
     return absl::InvalidArgumentError("--keep-going and --ignore apply to a search; use --seeds instead of --seed.");
+  }
+  if (is_given("match") && (is_given("seed") || HasText("", line.options.match))) {
+    return absl::InvalidArgumentError("--match needs a text from the failure, and a search instead of --seed.");
   }
   if (std::count(line.options.ignore.begin(), line.options.ignore.end(), "") > 0) {
     return absl::InvalidArgumentError("--ignore needs a part of a test's name.");
@@ -442,6 +460,7 @@ ExitStatus RunUserCommand(CommandLine<RunCommandOptions>& line, const Console& c
   CatchInterrupts();
   if (!options.seed.has_value()) config->found_by.first_seed = options.seeds.first;
   line.options.has_seeds = std::ranges::count(line.given, "seeds") > 0;
+  if (!options.match.empty() && !options.has_seeds) line.options.seeds.last = kBillion;
   return CommandRuns(*std::move(config), options, console, true).RunAll();
 }
 
@@ -461,7 +480,7 @@ const Subcommand<RunCommandOptions> kRunUserCommand(
                 "gyre run --docker -- npm test",
      .takes_command = true,
      .checks_words = false,
-     .main_options = "seeds seed time-budget keep-going ignore docker late json"},
+     .main_options = "seeds seed time-budget keep-going match ignore docker late json"},
     RunUserCommand);
 
 }  // namespace

@@ -72,12 +72,14 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
         "Looking for the pause that triggers the failure: ", pauses == 0 ? "" : Concat(Counted(pauses, "pause"), "; "),
         Counted(trials.runs(), "run")));
   };
-  absl::StatusOr<FoundPauses> found = FindPauses(&shrinker, &trials, request.others_pass, request.test);
+  absl::StatusOr<FoundPauses> found = FindPauses(&shrinker, &trials, request.others, request.test);
   progress.Clear();
   if (!found.ok()) return found.status();
   if (Interrupted()) return absl::CancelledError("Interrupted.");
   const absl::StatusOr<std::string> run = StoreWithCause(*found, request.store, &*entry);
-  const bool is_unfinished = found->cause.pauses->kind == PauseCause::Kind::kPauses && !shrinker.is_finished();
+  const PauseCause::Kind kind = found->cause.pauses->kind;
+  const bool is_unfinished =
+      kind == PauseCause::Kind::kUnfinished || (kind == PauseCause::Kind::kPauses && !shrinker.is_finished());
   const std::string advice = is_unfinished && run.ok() ? AdviceToContinue(*run, request.store, request.search) : "";
   return StoredCause{
       found->cause,   found->failure.digest, run, advice, shrinker.size().pauses + MachineOf(shrinker.trial()).size(),
@@ -98,9 +100,9 @@ absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const absl::StatusOr<
   if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
     const std::string run = request.store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(request.store)));
     const char* const what = HasNode(config, &NodeTraits::creates_containers) ? "delays" : "pauses";
-    console.Print(Concat("\nReplay with no other ", what, ":  ", ProgramName(), " replay", run, "\n", found->advice));
+    console.Print(Concat("\nReplay with no other ", what, ":  ", ProgramName(), " replay", run, "\n"));
   }
-  console.Print(found->alone);
+  console.Print(found->advice + found->alone);
   return found->cause;
 }
 

@@ -6,6 +6,7 @@
 #include "absl/status/statusor.h"
 #include "tools/base/console.h"
 #include "tools/search/cause/cause.h"
+#include "tools/search/pauses.h"
 #include "tools/search/trials.h"
 
 namespace gyre {
@@ -13,8 +14,8 @@ namespace gyre {
 struct WhyLateRequest {
   SearchOptions search;
   std::string store;
-  bool others_pass = false;  // a run of another seed is known to pass
-  std::string test = {};     // the failed test to explain; empty: the run's first failure
+  OtherSeeds others = {};
+  std::string test = {};  // the failed test to explain; empty: the run's first failure
 };
 
 struct StoredCause {

@@ -1,6 +1,7 @@
 #include "tools/explain/suite_report.h"
 
 #include <algorithm>
+#include <map>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
@@ -10,15 +11,49 @@
 #include "tools/base/console.h"
 #include "tools/base/plural.h"
 #include "tools/base/xml.h"
+#include "tools/explain/story/evidence.h"
 
 namespace gyre {
 namespace {
 
+// A message may have a random name in it. Further messages count as the test's last failure.
+constexpr size_t kMaxMessagesOfTest = 4;
+
+// In the order of FailureClass. Scripts read the names.
+constexpr struct {
+  const char* name;
+  const char* heading;
+} kFailureClasses[] = {
+    {"bug", "Bugs, which need at most a few milliseconds of delay"},
+    {"unsorted", "Not sorted"},
+    {"stall", "Failures that need a long stall"},
+    {"simulation", "The simulation differs from a real machine, because these pass with real time"},
+    {"always", "Failures of every seed, also with real time"},
+};
+
+const auto& ClassWordsOf(const SuiteReport::Entry& entry) { return kFailureClasses[static_cast<size_t>(entry.kind)]; }
+
 // gyre does not guess the name of a test.
-std::string LabelOf(const SuiteReport::Test& test) {
-  if (!test.name.empty()) return test.name;
-  if (test.first.failure.anomaly != "command-failed") return test.first.failure.anomaly;
-  return test.first.failed_tests.names.empty() ? "(unnamed failure)" : "(incomplete test run)";
+std::string LabelOf(const SuiteReport::Entry& entry) {
+  if (!entry.gate.test.empty()) return entry.gate.test;
+  if (entry.first.failure.anomaly != "command-failed") return entry.first.failure.anomaly;
+  return entry.first.failed_tests.names.empty() ? "(unnamed failure)" : "(incomplete test run)";
+}
+
+std::string LabelWithMessage(const SuiteReport::Entry& entry) {
+  return Concat(LabelOf(entry), entry.message.empty() ? "" : ": ", entry.message);
+}
+
+std::string ListedFailure(const SuiteReport::Entry& entry, uint64_t seeds) {
+  std::string text = absl::StrFormat("%s: %d of %d seeds, first seed %d", EscapeForTerminal(LabelOf(entry)),
+                                     entry.seeds, seeds, entry.first.seed);
+  const std::string message = EscapeForTerminal(entry.message);
+  if (entry.kind == FailureClass::kStall && entry.delay.has_value()) {
+    text += Concat(", needs ", entry.is_delay_smallest ? "" : "at most ", LengthInWords(*entry.delay));
+  }
+  if (entry.kind == FailureClass::kStall || entry.why.empty())
+    return Concat(text, message.empty() ? "" : ": ", message, "\n");
+  return Concat(text, message.empty() ? "" : "\n  ", message, "\n  ", entry.why, "\n", entry.details, "\n");
 }
 
 }  // namespace
@@ -49,20 +84,57 @@ std::string SuiteReport::MissingProof(const FailedTests& failed) const {
   return failed.missing_proof;
 }
 
-void SuiteReport::Add(const RunSummary& run) {
-  CHECK(tests_.empty() || tests_.back().first.seed <= run.seed);
+SuiteReport::Entry* SuiteReport::Find(const FailureGate& gate) {
+  size_t messages = 0;
+  Entry* last = nullptr;
+  for (Entry& each : entries_) {
+    if (each.gate.test != gate.test || (gate.test.empty() && each.gate.failure.anomaly != gate.failure.anomaly))
+      continue;
+    const bool is_same = gate.test.empty() ? Compare(each.gate.failure, gate.failure) == FailureMatch::kSame
+                                           : each.gate.message == gate.message;
+    if (is_same || each.is_ignored) return &each;
+    if (++messages >= kMaxMessagesOfTest) last = &each;
+  }
+  return last;
+}
+
+std::string SuiteReport::Add(const RunSummary& run) {
+  CHECK(entries_.empty() || entries_.back().first.seed <= run.seed);
+  const FailedTests& failed = run.failed_tests;
   ++seeds_;
   if (run.valid == Validity::kValid) ++passed_;
-  if (run.valid != Validity::kValid && Accepts(run) && MissingProof(run.failed_tests).empty()) has_whole_run_ = true;
-  std::vector<std::string> names = run.failed_tests.names;
-  if (HasUnnamedFailure(run)) names.emplace_back();
-  for (const std::string& name : names) {
-    auto test = std::ranges::find_if(tests_, [&](const Test& each) {
-      return each.name == name && (!name.empty() || Compare(each.first.failure, run.failure) == FailureMatch::kSame);
-    });
-    if (test == tests_.end()) test = tests_.insert(test, {name, run, 0, !name.empty() && IsIgnored(name)});
-    ++test->failures;
+  if (run.valid == Validity::kValid && failed.has_wanted_text) passes_with_text_ = true;
+  if (run.valid != Validity::kValid && Accepts(run) && MissingProof(failed).empty()) has_whole_run_ = true;
+  std::string news;
+  const auto add = [&](const std::string& test, const std::string& message) {
+    const FailureGate gate = FailureGate::Of(run, test);
+    Entry* entry = Find(gate);
+    // The wanted text may have values, by which failures are not told apart.
+    const bool is_first_match = !wanted_text_.empty() && entry != nullptr && !entry->is_ignored &&
+                                HasText(message, wanted_text_) && Wanted().empty();
+    if (entry == nullptr || is_first_match) {
+      entry = &entries_.emplace_back(Entry{gate, message, run, !test.empty() && IsIgnored(test)});
+      const char* const verb = run.valid == Validity::kInvalid ? " fails: " : " has no verdict: ";
+      const std::string text = test.empty() ? message : LabelWithMessage(*entry);
+      if (!entry->is_ignored) news += Concat("Seed ", run.seed, verb, EscapeForTerminal(text), "\n");
+    }
+    ++entry->seeds;
+    entry->is_always_with_text = entry->is_always_with_text && failed.has_wanted_text;
+  };
+  for (size_t i = 0; i < failed.names.size(); ++i) add(failed.names[i], failed.assertions[i]);
+  if (HasUnnamedFailure(run)) add("", run.text);
+  return news;
+}
+
+// Text elsewhere in the output belongs to a failure only if passing seeds do not print it.
+std::vector<SuiteReport::Entry*> SuiteReport::Wanted() {
+  std::vector<Entry*> by_message, by_output;
+  for (Entry& each : entries_) {
+    if (each.is_ignored) continue;
+    if (HasText(LabelWithMessage(each), wanted_text_)) by_message.push_back(&each);
+    if (each.is_always_with_text && !passes_with_text_) by_output.push_back(&each);
   }
+  return by_message.empty() ? by_output : by_message;
 }
 
 std::string SuiteReport::WhyNotIgnored(const RunSummary& run) const {
@@ -79,32 +151,74 @@ std::string SuiteReport::WhyNotIgnored(const RunSummary& run) const {
 }
 
 std::string SuiteReport::WhyUnproven() const {
-  if (has_whole_run_ || tests_.empty()) return "";
-  const FailedTests& failed = tests_[0].first.failed_tests;
+  if (has_whole_run_ || entries_.empty()) return "";
+  const FailedTests& failed = entries_[0].first.failed_tests;
   return EscapeForTerminal(Concat("No verdict: no seed passed, and ", MissingProof(failed), ". To leave out ",
-                                  tests_[0].name, ", ", HowToDeselect(failed.runner), "."));
+                                  entries_[0].gate.test, ", ", HowToDeselect(failed.runner), "."));
 }
 
-std::string SuiteReport::FailedText() const {
-  std::vector<Test> sorted = tests_;
-  std::ranges::stable_sort(sorted, {}, [](const Test& test) { return test.delay ? test.delay->ns() : INT64_MAX; });
+std::vector<const SuiteReport::Entry*> SuiteReport::Sorted() const {
+  std::vector<const Entry*> sorted;
+  for (const Entry& each : entries_) {
+    if (!each.is_ignored) sorted.push_back(&each);
+  }
+  std::ranges::stable_sort(
+      sorted, {}, [](const Entry* each) { return std::pair(each->kind, each->delay ? each->delay->ns() : INT64_MAX); });
+  return sorted;
+}
+
+std::string SuiteReport::FailedText(const Entry* told) const {
+  std::vector<const Entry*> sorted = Sorted();
+  std::erase(sorted, told);
   std::string text;
-  for (const Test& test : sorted) {
-    if (test.is_ignored) continue;
-    absl::StrAppendFormat(&text, "\n%s: %d of %d seeds, first seed %d\n  %s\n%s  Reproduce it:  %s\n",
-                          EscapeForTerminal(LabelOf(test)), test.failures, seeds_, test.first.seed, test.why,
-                          test.table, test.command);
-    if (!test.replay.empty()) text += Concat("  Replay with no other pauses:  ", test.replay, "\n");
-    if (!test.alone.empty()) text += Concat("  ", test.alone);
+  const auto begin_paragraph = [&] { text += text.size() > 1 && text[text.size() - 2] == '\n' ? "" : "\n"; };
+  for (size_t i = 0; i < sorted.size(); ++i) {
+    if (i == 0 || sorted[i - 1]->kind != sorted[i]->kind) {
+      begin_paragraph();
+      text += Concat(ClassWordsOf(*sorted[i]).heading, " (", std::ranges::count(sorted, sorted[i]->kind, &Entry::kind),
+                     "):\n");
+    }
+    text += ListedFailure(*sorted[i], seeds_);
+  }
+  if (sorted.empty()) return text;
+  begin_paragraph();
+  return Concat(text, "Reproduce a seed:  ", sorted[0]->command, "\n");
+}
+
+std::string SuiteReport::TextOfSeed(uint64_t seed) const {
+  std::string text;
+  for (const Entry* each : Sorted()) {
+    if (each->first.seed != seed) continue;
+    const bool is_headline = each->gate.test.empty() || (each->gate.test == each->first.failed_tests.names[0] &&
+                                                         each->first.failure.anomaly == "command-failed");
+    text += Concat(text.empty() ? "[" : " [", ClassWordsOf(*each).name, "] ",
+                   is_headline ? each->first.text : LabelWithMessage(*each));
   }
   return text;
 }
 
+Json SuiteReport::ToJson() const {
+  const auto or_null = [](const std::string& text) { return text.empty() ? Json() : Json(text); };
+  Json::Array failures;
+  for (const Entry* each : Sorted()) {
+    failures.push_back(Json::ObjectOf({{"test", or_null(each->gate.test)},
+                                       {"message", each->message},
+                                       {"class", ClassWordsOf(*each).name},
+                                       {"first_seed", each->first.seed},
+                                       {"seeds", each->seeds},
+                                       {"delay_ns", each->delay ? Json(each->delay->ns()) : Json()},
+                                       {"cause", or_null(each->why)},
+                                       {"command", each->command},
+                                       {"store", or_null(each->run)}}));
+  }
+  return failures;
+}
+
 std::string SuiteReport::IgnoredText() const {
   std::string text;
-  for (const Test& test : tests_) {
-    if (!test.is_ignored) continue;
-    text += Concat("Ignored: ", EscapeForTerminal(test.name), " failed in ", test.failures, " of ",
+  for (const Entry& each : entries_) {
+    if (!each.is_ignored) continue;
+    text += Concat("Ignored: ", EscapeForTerminal(each.gate.test), " failed in ", each.seeds, " of ",
                    Counted(seeds_, "seed"), ".\n");
   }
   return text;
@@ -112,18 +226,21 @@ std::string SuiteReport::IgnoredText() const {
 
 std::string SuiteReport::JUnit(const std::string& command) const {
   const std::string suite = XmlText(command);
-  const auto failures = std::count_if(tests_.begin(), tests_.end(), [](const Test& test) { return !test.is_ignored; });
   std::string xml = absl::StrFormat(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"gyre %s\" tests=\"%d\" failures=\"%d\">\n", suite,
-      std::max<size_t>(tests_.size(), 1), failures);
-  if (tests_.empty()) absl::StrAppendFormat(&xml, "  <testcase classname=\"gyre.%s\" name=\"%s\"/>\n", suite, suite);
-  for (const Test& test : tests_) {
-    const std::string result = test.is_ignored ? "<skipped message=\"ignored\"/>"
-                                               : absl::StrFormat(R"(<failure type="%s" message="%s">%s</failure>)",
-                                                                 XmlText(test.first.failure.anomaly), XmlText(test.why),
-                                                                 XmlText(test.command));
-    absl::StrAppendFormat(&xml, "  <testcase classname=\"gyre.%s\" name=\"%s\">\n    %s\n  </testcase>\n", suite,
-                          XmlText(LabelOf(test)), result);
+      std::max<size_t>(entries_.size(), 1), Sorted().size());
+  if (entries_.empty()) absl::StrAppendFormat(&xml, "  <testcase classname=\"gyre.%s\" name=\"%s\"/>\n", suite, suite);
+  std::map<std::string, int> uses;  // CI services show only one case for each name
+  for (const Entry& each : entries_) {
+    const std::string message =
+        Concat("[", ClassWordsOf(each).name, "] ", each.message, each.why.empty() ? "" : " - ", each.why);
+    const std::string result =
+        each.is_ignored ? "<skipped message=\"ignored\"/>"
+                        : absl::StrFormat(R"(<failure type="%s" message="%s">%s</failure>)",
+                                          XmlText(each.first.failure.anomaly), XmlText(message), XmlText(each.command));
+    const int use = ++uses[LabelOf(each)];
+    absl::StrAppendFormat(&xml, "  <testcase classname=\"gyre.%s\" name=\"%s%s\">\n    %s\n  </testcase>\n", suite,
+                          XmlText(LabelOf(each)), use == 1 ? "" : Concat(" (", use, ")"), result);
   }
   return xml + "</testsuite>\n";
 }

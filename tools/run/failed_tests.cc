@@ -2,6 +2,8 @@
 
 #include <set>
 
+#include "absl/strings/ascii.h"
+#include "sim/base/colors.h"
 #include "sim/base/file.h"
 #include "sim/test_output/runner_commands.h"
 #include "tools/base/option.h"
@@ -13,7 +15,10 @@ FailedTests FailedTestsOf(const TestResults& results, const Program& program, co
   std::set<std::string> seen;
   for (const TestFailure& failure : results.failures) {
     const std::string& name = failure.id.empty() ? failure.test : failure.id;
-    if (seen.insert(name).second) failed.names.push_back(name);
+    if (!seen.insert(name).second) continue;
+    failed.names.push_back(name);
+    failed.assertions.push_back(failure.assertion);
+    failed.signatures.push_back(failure.signature);
   }
   std::vector<std::string> words = program.args;
   words.insert(words.begin(), program.bin);
@@ -33,13 +38,25 @@ Json ToJson(const FailedTests& failed) {
                      failed.runner,
                      failed.missing_proof,
                      failed.hides_skips,
-                     Json::Array(failed.tolerated.begin(), failed.tolerated.end())};
+                     Json::Array(failed.tolerated.begin(), failed.tolerated.end()),
+                     Json::Array(failed.assertions.begin(), failed.assertions.end()),
+                     Json::Array(failed.signatures.begin(), failed.signatures.end()),
+                     failed.has_wanted_text};
 }
 
 FailedTests FailedTestsFromJson(const Json& json) {
   const Json::Array& parts = json.AsArray();
-  return {TextsOf(parts[0]),   parts[1].AsBool(), TextsOf(parts[2]), parts[3].AsString(),
-          parts[4].AsString(), parts[5].AsBool(), TextsOf(parts[6])};
+  return {TextsOf(parts[0]), parts[1].AsBool(), TextsOf(parts[2]), parts[3].AsString(), parts[4].AsString(),
+          parts[5].AsBool(), TextsOf(parts[6]), TextsOf(parts[7]), TextsOf(parts[8]),   parts[9].AsBool()};
+}
+
+bool HasText(std::string_view output, std::string_view text) {
+  const auto plain = [](std::string_view colored) {
+    std::string letters = WithoutColors(colored);
+    std::erase_if(letters, absl::ascii_isspace);
+    return letters;
+  };
+  return plain(output).find(plain(text)) != std::string::npos;
 }
 
 }  // namespace gyre

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/base/json.h"
@@ -19,6 +20,10 @@ struct FailedTests {
   std::string missing_proof = {};           // empty if the whole suite is proven to have run (MissingProofOf)
   bool hides_skips = false;                 // as in TestList
   std::vector<std::string> tolerated = {};  // likewise; only of a run that passes
+  // One for each name, as in TestFailure.
+  std::vector<std::string> assertions = {};
+  std::vector<std::string> signatures = {};
+  bool has_wanted_text = false;  // the output has TrialRequest::wanted_text
 };
 
 // `program` is the command that printed the results.
@@ -27,6 +32,9 @@ FailedTests FailedTestsOf(const TestResults& results, const Program& program, co
 // For a search's worker processes. No stored file has this form.
 Json ToJson(const FailedTests& failed);
 FailedTests FailedTestsFromJson(const Json& json);
+
+// Ignores colors and whitespace, which a log of CI may have changed.
+bool HasText(std::string_view output, std::string_view text);
 
 // The kind of the finding that a test command has run no test.
 inline constexpr char kNoTests[] = "no-tests";

@@ -62,7 +62,8 @@ FailureMatch Compare(const Failure& saved, const Failure& now, bool is_edited) {
   if (!has_source || !has_subject || saved.test != now.test) return kOther;
   // An edit may rename the function of a crash, and earlier releases stored none.
   if (!is_edited && !saved.place.empty() && !now.place.empty() && saved.place != now.place) return kOther;
-  if (has_message) return kSame;
+  // Earlier releases did not read the messages of some test runners.
+  if (has_message || (!saved.test.empty() && saved.message.empty() && saved.checksum.empty())) return kSame;
   return saved.anomaly == "command-failed" || !saved.test.empty() ? kSameTest : kOther;
 }
 

@@ -368,6 +368,7 @@ absl::Status AddVerdict(const RunConfig& config, ProgramRun* program, const Test
       program == nullptr ? JudgeHistory(config, result->simulation.history) : program->Check(&result->simulation);
   if (!verdict.ok()) return verdict.status();
   CheckResult(config, *std::move(verdict), result);
+  result->command_output = tests.output;
   result->failed_tests = FailedTestsOf(tests.results, config.program, TestDirectoryOf(config));
   if (result->valid != Validity::kInvalid)
     result->failed_tests = {.hides_skips = tests.list.hides_skips, .tolerated = tests.list.tolerated};

@@ -65,6 +65,7 @@ struct RunResult {
   std::optional<Script> script;
   Duration main_phase;  // its length, if there is a script
   FailedTests failed_tests;
+  std::string command_output;  // of `gyre run`
   TestList tests;
   // These are set if the test had a Docker engine.
   std::optional<DockerUse> docker;

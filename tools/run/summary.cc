@@ -94,6 +94,7 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   const ValueMasker masker = MaskerOf(config.secrets);
   summary.failure = FailureOf(result, masker);
   masker.Mask(&summary.text);
+  for (std::string& assertion : summary.failed_tests.assertions) masker.Mask(&assertion);
   summary.at_end = ShownAtEnd(config, result);
   return summary;
 }

@@ -7,14 +7,17 @@ namespace gyre {
 
 TriedSeeds TrySeeds(const SeedRequest& request, PauseAimer* aimer, Trials* trials) {
   TriedSeeds tried = {{}, request.count};
+  std::map<uint64_t, RunSummary> early;  // they ended before a smaller seed
   const auto is_last = [&](const Trial& trial) {
-    return request.is_last(tried.runs[trial.summary.seed] = trial.summary);
+    early[trial.summary.seed] = trial.summary;
+    while (auto next = early.extract(request.first + tried.runs.size())) {
+      if (request.is_last(tried.runs.insert(std::move(next)).position->second)) return true;
+    }
+    return false;
   };
   const auto try_range = [&](uint64_t first, uint64_t size) {
     const auto make = [&](size_t i) { return aimer->ConfigOf(first + i); };
-    const std::optional<size_t> last = trials->First(size, make, is_last);
-    if (last.has_value()) tried.runs.erase(tried.runs.upper_bound(first + *last), tried.runs.end());
-    return !last.has_value() && !trials->stopped();
+    return !trials->First(size, make, is_last).has_value() && !trials->stopped();
   };
   if (request.first == kCalibrationSeed) aimer->Calibrate(trials);
   // The first seed may end the search before the calibration or a shared start is paid for.

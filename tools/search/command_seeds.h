@@ -16,7 +16,7 @@ struct SeedRequest {
   bool counts_starts = false;  // `count` is a number of starts, each of which may serve several seeds
   bool uses_snapshots = true;
   uint64_t jobs = 1;
-  std::function<bool(const RunSummary& run)> is_last;  // called for each seed, in any order
+  std::function<bool(const RunSummary& run)> is_last;  // called for each seed, in order
 };
 
 struct TriedSeeds {

@@ -13,10 +13,17 @@ bool HasFailed(const RunSummary& run, const std::string& test) {
   return std::ranges::count(run.failed_tests.names, test) > 0;
 }
 
+std::string SignatureIn(const RunSummary& run, const std::string& test) {
+  const FailedTests& failed = run.failed_tests;
+  const auto index = static_cast<size_t>(std::ranges::find(failed.names, test) - failed.names.begin());
+  return index < failed.signatures.size() ? failed.signatures[index] : "";
+}
+
 }  // namespace
 
 FailureGate FailureGate::Of(const RunSummary& run, const std::string& failed_test) {
-  return {run.failure, HasFailed(run, failed_test) ? failed_test : "", run.at_end};
+  return {run.failure, HasFailed(run, failed_test) ? failed_test : "", run.at_end, false,
+          SignatureIn(run, failed_test)};
 }
 
 FailureMatch FailureGate::Match(const RunSummary& run) const {
@@ -27,7 +34,7 @@ FailureMatch FailureGate::Match(const RunSummary& run) const {
 }
 
 bool FailureGate::IsIn(const RunSummary& run) const {
-  if (!test.empty()) return HasFailed(run, test);
+  if (!test.empty()) return HasFailed(run, test) && (message.empty() || message == SignatureIn(run, test));
   return Match(run) == FailureMatch::kSame && (run.at_end || !needs_final);
 }
 

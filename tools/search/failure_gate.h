@@ -10,7 +10,7 @@
 namespace gyre {
 
 struct FailureGate {
-  // If `failed_test` is one of the run's failed tests, only that test's result counts.
+  // If `failed_test` is one of the run's failed tests, only that test and its message count.
   static FailureGate Of(const RunSummary& run, const std::string& failed_test = "");
 
   FailureMatch Match(const RunSummary& run) const;
@@ -18,12 +18,13 @@ struct FailureGate {
   // The run is valid, or its only new problem is that some kind of operation never succeeded.
   bool IsAbsentFrom(const RunSummary& run) const;
   // The same failure, which any operation may show.
-  FailureGate AtAnyTime() const { return {failure, test, false, is_edited}; }
+  FailureGate AtAnyTime() const { return {failure, test, false, is_edited, message}; }
 
   Failure failure = {};
   std::string test = {};
   bool needs_final = false;  // a final operation must show it, since a correct system may lag behind before that
   bool is_edited = false;    // as for Compare; the runs have the saved operations
+  std::string message = {};  // of `test`, as TestFailure::signature; an empty one matches any
 };
 
 // Checks the first run of a search. The error is "aborted" if a run that was `recorded` as a failure no longer fails

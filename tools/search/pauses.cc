@@ -15,22 +15,6 @@ namespace gyre {
 namespace {
 
 constexpr size_t kSeedsWithoutPauses = 12;
-constexpr size_t kSeedsWithPauses = 20;
-
-// The real CPU time varies, so a single pass could be luck.
-bool PassesWithRealTime(const RunConfig& plain, const FailureGate& failure) {
-  RunSurroundings surroundings;
-  surroundings.interrupted = InterruptFlag();
-  surroundings.needs_manifest = false;
-  surroundings.charges_real_time = true;
-  for (int run = 0; run < 2; ++run) {
-    AllowedCores();
-    const absl::StatusOr<RunResult> result = Run(plain, surroundings);
-    Unpin();
-    if (!result.ok() || !failure.IsAbsentFrom(Summarize(plain, *result))) return false;
-  }
-  return true;
-}
 
 // The uses of a single property with which a run passes that fails on the plain machine. Empty if none was found.
 std::vector<MachineEvent> PropertyThatPasses(RunConfig config, const FailureGate& failure, Trials* trials) {
@@ -60,7 +44,7 @@ std::vector<MachineEvent> PropertyThatPasses(RunConfig config, const FailureGate
 }
 
 // Finds the cause of a run that fails without any pause, on the plain machine.
-PauseCause WhatElseDecides(const RunConfig& config, const FailureGate& failure, bool others_pass, Trials* trials) {
+PauseCause WhatElseDecides(const RunConfig& config, const FailureGate& failure, OtherSeeds others, Trials* trials) {
   uint64_t seeds = 1;
   const auto passes_one = [&](const RunConfig& base, size_t count) {
     const auto next_seed = [&](size_t i) {
@@ -79,11 +63,20 @@ PauseCause WhatElseDecides(const RunConfig& config, const FailureGate& failure, 
   drawn.overrides.clear();
   drawn.has_aimed_pauses = false;
   PauseCause cause = EmptyPauseCause(config);
-  cause.kind = passes_one(PlainRun(config), kSeedsWithoutPauses)        ? PauseCause::Kind::kRandomNumbers
-               : PassesWithRealTime(PlainRun(config), failure)          ? PauseCause::Kind::kVirtualTime
-               : others_pass || passes_one(drawn, kSeedsWithPauses - 1) ? PauseCause::Kind::kPlainOrder
-                                                                        : PauseCause::Kind::kAlways;
-  cause.seeds = seeds;
+  using enum PauseCause::Kind;
+  const bool never_passes = !others.has_pass && others.failures >= kSeedsOfAlways;
+  if (!never_passes && passes_one(PlainRun(config), kSeedsWithoutPauses)) {
+    cause.kind = kRandomNumbers;
+  } else if (!never_passes && trials->stopped()) {
+    cause.kind = kUnfinished;
+  } else if (RealTimeRuns(config).Lack(failure)) {
+    cause.kind = kVirtualTime;
+  } else if (others.has_pass || (!never_passes && passes_one(drawn, kSeedsOfAlways - 1))) {
+    cause.kind = kPlainOrder;
+  } else {
+    cause.kind = never_passes || !trials->stopped() ? kAlways : kUnfinished;
+  }
+  cause.seeds = std::max(seeds, others.failures);
   if (cause.kind == PauseCause::Kind::kPlainOrder) cause.machine = PropertyThatPasses(config, failure, trials);
   if (cause.kind != PauseCause::Kind::kAlways) return cause;
   RunSurroundings surroundings;
@@ -125,6 +118,25 @@ absl::Status PassingRunError() { return absl::FailedPreconditionError("This run 
 
 }  // namespace
 
+RealTimeRuns::RealTimeRuns(const RunConfig& config) : plain_(PlainRun(config)) {}
+
+bool RealTimeRuns::Lack(const FailureGate& failure) {
+  RunSurroundings surroundings;
+  surroundings.interrupted = InterruptFlag();
+  surroundings.needs_manifest = false;
+  surroundings.charges_real_time = true;
+  for (size_t run = 0; run < 2; ++run) {
+    if (run == runs_.size()) {
+      AllowedCores();
+      const absl::StatusOr<RunResult> result = Run(plain_, surroundings);
+      Unpin();
+      runs_.push_back(result.ok() ? Summarize(plain_, *result) : RunSummary());
+    }
+    if (!failure.IsAbsentFrom(runs_[run])) return false;
+  }
+  return true;
+}
+
 bool IsPassingRun(const absl::Status& error) { return error == PassingRunError(); }
 
 PauseCause EmptyPauseCause(const RunConfig& config) {
@@ -144,7 +156,7 @@ std::optional<PauseCause> RemainingPauses(const Shrinker& shrinker) {
   return cause;
 }
 
-absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, bool others_pass, const std::string& test) {
+absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, OtherSeeds others, const std::string& test) {
   const RunConfig config = shrinker->best();
   if (const absl::Status status = shrinker->Begin(nullptr, test); !status.ok()) {
     return trials->failure().ok() && !Interrupted() ? PassingRunError() : status;
@@ -171,7 +183,7 @@ absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, bool 
   } else if (EmptyPauseCause(config).is_of_cluster) {
     return absl::NotFoundError("No pause explains the failure.");
   } else {
-    found.cause.pauses = WhatElseDecides(config, failure, others_pass, trials);
+    found.cause.pauses = WhatElseDecides(config, failure, others, trials);
   }
   return found;
 }

@@ -21,10 +21,32 @@ PauseCause EmptyPauseCause(const RunConfig& config);
 // is a run of a cluster with too many to name.
 std::optional<PauseCause> RemainingPauses(const Shrinker& shrinker);
 
-// `shrinker` uses `trials`. `others_pass`: a run of another seed is known to pass. `test` is as in FailureGate::Of.
+// A test "always fails" only after so many seeds.
+inline constexpr uint64_t kSeedsOfAlways = 20;
+
+// The results of the same test with other seeds, as far as they are known.
+struct OtherSeeds {
+  bool has_pass = false;
+  uint64_t failures = 0;
+};
+
+// The plain run of `config`, in which each long computation takes its real CPU time. That time varies, so a single
+// pass could be luck.
+class RealTimeRuns {
+ public:
+  explicit RealTimeRuns(const RunConfig& config);
+  // Whether two such runs lack the failure. Runs in this process, and keeps the results.
+  bool Lack(const FailureGate& failure);
+
+ private:
+  RunConfig plain_;
+  std::vector<RunSummary> runs_;
+};
+
+// `shrinker` uses `trials`. `test` is as in FailureGate::Of.
 // Returns FailedPrecondition if the run does not fail, and NotFound if a cluster's failure has another cause. If
 // `trials` stops, the result is the best so far.
-absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, bool others_pass, const std::string& test);
+absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, OtherSeeds others, const std::string& test);
 
 // Whether gyre's line breakpoints, and not the program, make the run fail. A breakpoint without a pause must have no
 // effect. So this is true if the run fails without any pause, and passes once the breakpoints are left out too.

@@ -169,6 +169,8 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   if (request.describe != nullptr) request.describe(config, "", &*result);
   Json::Array objects;
   for (const Anomaly& anomaly : result->anomalies) objects.push_back(ObjectOf(anomaly));
+  result->failed_tests.has_wanted_text =
+      !request.wanted_text.empty() && HasText(result->command_output, request.wanted_text);
   const RunSummary summary = Summarize(config, *result);
   const auto is_unknown = [](const Op& op) { return op.type == OpType::kInfo && op.process != kNemesis; };
   const bool has_details = request.wants_details && (request.only_for == nullptr || request.only_for->IsIn(summary));

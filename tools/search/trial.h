@@ -88,6 +88,7 @@ struct TrialRequest {
   Describer describe = nullptr;                          // gives the summary its `text` and `leak`
   std::function<Json(Trace recorded)> report = nullptr;  // REQUIRES: !wants_details
   const LineReport* lines = nullptr;                     // the reply has the lines that are new
+  std::string_view wanted_text = {};                     // for FailedTests::has_wanted_text
   TrialRunner run = nullptr;
   size_t number = 0;  // of the candidate
 };

@@ -221,13 +221,13 @@ void Trials::CheckStart(const RunConfig& config, const TrialRequest& request) {
 
 const Trial* Trials::RunHere(const RunConfig& config, const RunSurroundings& surroundings) {
   AllowedCores();
-  const std::string reply = RunTrial(config, surroundings, {.describe = describe, .lines = lines});
+  const std::string reply = RunTrial(config, surroundings, SeedTrial());
   Unpin();
   return Interrupted() ? nullptr : Finish({config, CacheKeyOf(config), nullptr}, {.line = reply});
 }
 
 void Trials::ShareUncheckedStart(const RunConfig& config) {
-  if (ProbeSnapshots() == 0 && SaveStart(config, {.describe = describe, .lines = lines})) has_shared_ = true;
+  if (ProbeSnapshots() == 0 && SaveStart(config, SeedTrial())) has_shared_ = true;
 }
 
 absl::StatusOr<Trial> Trials::RunOne(const RunConfig& config, TrialRequest request, bool is_required) {
@@ -266,7 +266,7 @@ absl::StatusOr<Trial> Trials::RequiredWithScript(const RunConfig& config) {
 
 std::optional<size_t> Trials::First(size_t count, Make make, absl::FunctionRef<bool(const Trial& trial)> wanted) {
   std::optional<size_t> first;
-  RunEach(count, make, {.describe = describe, .lines = lines}, [&](size_t number, const Trial& trial) {
+  RunEach(count, make, SeedTrial(), [&](size_t number, const Trial& trial) {
     if (wanted(trial)) first = number;
     return first == number;
   });

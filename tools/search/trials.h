@@ -96,9 +96,11 @@ class Trials {
   std::function<void()> progress;  // called after each run, and once a second during a run
   Describer describe = nullptr;    // for Once and First
   LineReport* lines = nullptr;     // borrowed; First adds the report of each run
+  std::string wanted_text;         // for First, as in TrialRequest
 
  private:
   struct Job;
+  TrialRequest SeedTrial() const { return {.describe = describe, .lines = lines, .wanted_text = wanted_text}; }
   absl::StatusOr<Trial> RunOne(const RunConfig& config, TrialRequest request, bool is_required);
   const Trial* Cached(const std::string& key, const TrialRequest& request) const;
   const Trial* Finish(Job job, const WorkerPool::Ended& ended);

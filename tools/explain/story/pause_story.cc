@@ -248,9 +248,11 @@ std::string PauseSentence(const PauseCause& cause) {
       return "The test fails without any pause, and passes with some seeds that pause a thread. It relies on "
              "something being slow.";
     case PauseCause::Kind::kVirtualTime:
-      return "No verdict: the simulation differs from a real machine. A long computation takes no time on gyre's "
-             "clock, "
+      return "No verdict: the simulation differs from a real machine. gyre only estimates the time of a computation, "
              "and the test passes when it takes its real time. Leave this test out, or name it with --ignore.";
+    case PauseCause::Kind::kUnfinished:
+      return "The test fails without any pause. The search for the cause did not finish, so it is not known whether "
+             "timing matters.";
     case PauseCause::Kind::kAlways:
       return Concat("The test always fails, regardless of timing and randomness (", Counted(cause.seeds, "seed"),
                     " tried, also without pauses).");

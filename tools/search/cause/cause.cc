@@ -10,7 +10,8 @@
 namespace gyre {
 
 constexpr int kCauseFormat = 1;
-constexpr const char* kCauseNames[] = {"pauses", "random-numbers", "plain-order", "always", "virtual-time"};
+constexpr const char* kCauseNames[] = {"pauses", "random-numbers", "plain-order",
+                                       "always", "virtual-time",   "unfinished"};
 constexpr const char* kEventNames[] = {"late", "stalls", "runs", "wakes", "times-out", "wants-lock", "ends", "waits"};
 
 static const auto& NamesOfValues(TraceEvent::Kind) { return kEventKinds; }

@@ -124,6 +124,7 @@ struct PauseCause {
     kPlainOrder,     // seeds pass only with pauses, or on another machine
     kAlways,         // no seed passed
     kVirtualTime,    // the run passes if its computations take their real time
+    kUnfinished,     // it fails without any pause, and time ran out before the cause was found
   };
   Kind kind = Kind::kPauses;
   uint64_t seeds = 0;                     // that were tried, for kAlways

@@ -7,6 +7,7 @@
 #include "tools/base/console.h"
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
+#include "tools/explain/story/evidence.h"
 #include "tools/resolve/printed_command.h"
 #include "tools/resolve/run_options.h"
 
@@ -33,7 +34,9 @@ std::string SweepFor(RunConfig config) {
 
 std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved) {
   if (search.pauses.failing.has_value()) {
-    return Concat("Still fails, with a pause at ", EscapeForTerminal(search.pauses.place), ".");
+    const Duration delay = search.pauses.delay;
+    return Concat("Still fails, with a pause at ", EscapeForTerminal(search.pauses.place), ".",
+                  delay < Milliseconds(1) ? "" : Concat(" It now needs a delay of ", LengthInWords(delay), "."));
   }
   if (search.same.has_value()) {
     const std::string waits =

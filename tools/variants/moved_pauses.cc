@@ -12,6 +12,7 @@
 #include "tools/run/cores.h"
 #include "tools/run/thread_schedule.h"
 #include "tools/search/changes.h"
+#include "tools/search/passes.h"
 #include "tools/search/source_text.h"
 
 namespace gyre {
@@ -89,6 +90,17 @@ class PauseMover {
       configs.push_back(WithPauses(config_, {pause}));
     }
     Try(configs);
+  }
+
+  // The search tries long pauses. A fix may only have widened a margin, and the user wants to know the new one.
+  void FindMargin() {
+    Shrinker shrinker(*result_.failing, &trials_);
+    if (!shrinker.Begin().ok()) return;
+    ShortenPauses(shrinker);
+    if (shrinker.stopped() || !failure_.IsIn(shrinker.trial().summary)) return;
+    result_.failing = shrinker.Result();
+    result_.summary = shrinker.trial().summary;
+    for (const Pause& pause : PausesIn(shrinker.trial())) result_.delay = result_.delay + Duration(pause[0].value);
   }
 
  private:
@@ -233,6 +245,7 @@ PauseSearch SearchMovedPauses(const RunRecord& recorded, const RunConfig& config
   PauseMover mover(recorded, config, failure, max_runs, trials, &result);
   if (!recorded.pauses.empty()) mover.TryMovedPauses();
   if (recorded.pauses.empty() && HasNode(config, &NodeTraits::takes_aimed_pauses)) mover.TryLikelyPauses();
+  if (result.failing.has_value() && HasNode(config, &NodeTraits::is_standalone)) mover.FindMargin();
   return result;
 }
 

@@ -37,6 +37,7 @@ struct PauseSearch {
   std::optional<RunConfig> failing;
   RunSummary summary;                    // of `failing`
   std::string place = "a nearby place";  // of the pause of `failing`
+  Duration delay;                        // the sum of the pauses of `failing`, if they were shortened
   std::vector<std::string> tolerated;    // as in TestList, of all runs
 };
 // Makes no run unless pauses decide the failure of `recorded`. `config` is its replay.

@@ -47,12 +47,13 @@ def failing_run(gyre: str, bug: Bug, store: Path) -> Path | None:
     kept = Path("seeds") / f"rare-{bug.name.replace(' ', '-')}.json"
     named = re.search(r"; seed (\d+)$", bug.what)
     arguments = [str(Path(word).resolve()) if "/" in word else word for word in bug.command[1:]]
-    seeds = ["--seeds", f"{named[1]}-{named[1]}"] if named else ["--seeds", "1-200", "--fixed"]
-    command = ["replay", str(kept)] if kept.exists() else [
-        "sweep", *bug.options, *seeds, "--stop-after", "1", "--jobs", "1", "--doublecheck-ratio", "0",
-        "--time-budget", "120", "--bin", bug.command[0], "--", *arguments]
-    if not (store / "latest").exists():
-        subprocess.run([gyre, command[0], "--store", str(store), *command[1:]], capture_output=True, check=False)
+    ranges = [["--seeds", f"{named[1]}-{named[1]}"]] if named else []
+    commands = [["replay", str(kept)]] if kept.exists() else [
+        ["sweep", *bug.options, *seeds, "--stop-after", "1", "--jobs", "1", "--doublecheck-ratio", "0", "--time-budget", "120",
+         "--bin", bug.command[0], "--", *arguments] for seeds in (*ranges, ["--seeds", "1-200"] + ([] if named else ["--fixed"]))]
+    for command in commands:
+        if not (store / "latest").exists():
+            subprocess.run([gyre, command[0], "--store", str(store), *command[1:]], capture_output=True, check=False)
     return store / "latest" if (store / "latest").exists() else None
 
 

@@ -82,12 +82,13 @@ Patience::Patience(int64_t limit) : limit_(limit), start_(RoughlyNow()) {}
 bool Patience::IsTried() const { return RoughlyNow() - start_ > kNoticed; }
 
 bool Patience::IsOver(pid_t process, pid_t thread) {
+  const int64_t taken = RoughlyNow() - start_;
+  if (taken <= limit_ / 16) return false;  // nearly all steps end before their CPU time matters
   if (process_ == 0) traced_before_ = ComputedByUs();
   if (process != process_) {
     process_ = process;
     computed_before_ = ComputedBy(process);
   }
-  const int64_t taken = RoughlyNow() - start_;
   if (taken <= limit_) return false;
   const int64_t computed = std::max(ComputedBy(process) - computed_before_, ComputedByUs() - traced_before_);
   return taken > kPatience * limit_ || computed > limit_ / 2 ||

@@ -45,6 +45,12 @@ int64_t NextFileTime(int scratch_file) {
   return is_stamped ? FromTimespec(status.st_ctim) : CoarseWallTime();
 }
 
+// WallTime is a system call, and the coarse clock decides most cases.
+bool HasWallTimeReached(int64_t time) {
+  const int64_t coarse = CoarseWallTime();
+  return time <= coarse || (time <= coarse + 600 * kSecond && time <= WallTime());
+}
+
 bool IsStream(const struct stat& status) {
   return (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode)) && major(status.st_dev) == 0;
 }
@@ -258,7 +264,8 @@ uint64_t DeviceOf(NodeState& node, uint64_t device) {
 }
 
 bool IsReal(const NodeState& node, int64_t time) {
-  return time >= node.file_clock->real_start && time <= WallTime() && !node.file_clock->virtual_times.contains(time);
+  return time >= node.file_clock->real_start && HasWallTimeReached(time) &&
+         !node.file_clock->virtual_times.contains(time);
 }
 
 void NoteVirtualTime(NodeState& node, int64_t time) {
@@ -267,7 +274,7 @@ void NoteVirtualTime(NodeState& node, int64_t time) {
 }
 
 bool IsForeignAccess(const NodeState& node, uint64_t device, int64_t time) {
-  return IsLayered(node, device) && time <= WallTime() && !node.file_clock->virtual_times.contains(time);
+  return IsLayered(node, device) && HasWallTimeReached(time) && !node.file_clock->virtual_times.contains(time);
 }
 
 int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_t instead) {

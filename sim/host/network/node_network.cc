@@ -71,6 +71,7 @@ bool NodeNetwork::Collect() {
   has_given_ = false;
   for (const std::string& packet : relay.Collect(AddressOfNode(node_))) OnDatagram(packet, Route::kRelayed);
   ProbeWindows();
+  may_have_frames_ = true;  // even without a turn, a command of `replay --live` may have sent some
   Settle();
   return longest_ >= kWorthAnotherLook || has_given_;
 }
@@ -116,6 +117,7 @@ void NodeNetwork::Take(Packet packet) {
     if (relay.Deliver(packet)) return;
     const std::string frame = FrameOf(packet.bytes, AddressOfNode(node_));
     (void)!write(tap_.get(), frame.data(), frame.size());  // lost if there is no memory, as datagrams may be
+    may_have_frames_ = true;
     return;
   }
   if (packet.kind == Packet::Kind::kSyn) return TakeSyn(packet);
@@ -163,7 +165,7 @@ void NodeNetwork::TakeFor(FarEnd& end, Packet packet) {
 void NodeNetwork::Settle() {
   const auto before = static_cast<ptrdiff_t>(packets_.size());
   std::set<ConnectionId> all;
-  while (ReadFrames() || !touched_.empty()) {
+  while ((may_have_frames_ && ReadFrames()) || !touched_.empty()) {
     for (const ConnectionId& id : std::exchange(touched_, {})) {
       const auto found = by_id_.find(id);
       if (found == by_id_.end()) continue;
@@ -203,6 +205,7 @@ bool NodeNetwork::ReadFrames() {
   for (;;) {
     const ssize_t size = read(tap_.get(), frame.data(), frame.size());
     if (size < 0 && errno == EINTR) continue;
+    may_have_frames_ = size > 0;
     if (size <= 0) return any;  // nothing more, or the node's network is gone
     any = true;
     const std::string_view packet = PacketIn(std::string_view(frame.data(), static_cast<size_t>(size)));
@@ -360,6 +363,7 @@ void NodeNetwork::WriteAt(const FarEnd& end, Segment segment) const {
   segment.window = segment.syn ? UINT16_MAX : Room(end) >> kWindowScale;
   const std::string frame = FrameOf(segment);
   (void)!write(tap_.get(), frame.data(), frame.size());
+  may_have_frames_ = true;
 }
 
 void NodeNetwork::WriteReset(const FarEnd& end) const {

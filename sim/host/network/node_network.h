@@ -210,6 +210,7 @@ class NodeNetwork {
   std::vector<Packet> packets_;
   uint64_t longest_ = 0;                  // bytes taken from one connection since Collect began
   bool has_given_ = false;                // the kernel has taken data or a FIN since Collect began
+  mutable bool may_have_frames_ = true;   // gyre has written to the tap, or a step has ended, since it was last empty
   uint64_t round_ = 0;                    // counts calls from outside
 };
 

@@ -36,6 +36,7 @@ absl::Status NodeNetwork::Attach(pid_t stub, const HostConfig& config) {
   absl::StatusOr<ScopedFd> tap = OpenTap(stub, AddressOfNode(node_), config.AttachmentOf(node_) == Attachment::kBoth);
   if (!tap.ok()) return tap.status();
   tap_ = *std::move(tap);
+  may_have_frames_ = true;
   return absl::OkStatus();
 }
 

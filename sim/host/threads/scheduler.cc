@@ -464,7 +464,12 @@ bool Runner::ProbeHeld() {
 
 // Collects the output of a node in which no thread can run. True if that may have made room for one that waits for it.
 bool Runner::MadeRoom() {
-  const auto [has_lines, has_log] = node_.err.IsInUse() ? node_.out.HaveBytes(node_.err) : std::pair(true, false);
+  const bool logs = node_.err.IsInUse();
+  const std::optional<bool> known = node_.out.HasBytesAfter(node_.turns);
+  const auto [has_lines, has_log] = known  ? std::pair(*known, node_.err.HasBytesAfter(node_.turns).value_or(true))
+                                    : logs ? node_.out.HaveBytes(node_.err)
+                                           : std::pair(true, false);
+  for (OutputPipe* pipe : {&node_.out, &node_.err}) pipe->NoteBytes(node_.turns, false);
   const bool was_full = has_lines && node_.out.WasFull(node_.out.Drain());
   const bool log_was_full = has_log && node_.err.WasFull(node_.err.Drain());
   return (was_full || log_was_full) && !limits_.IsOverOutputLimit() && ProbeHeld();

@@ -269,7 +269,15 @@ void AskCopies(NodeState& node, const std::vector<Question>& questions) {
     entries.push_back({copy->get(), question.events, 0});
     asked.push_back(&question);
   }
-  if (entries.empty() || poll(entries.data(), entries.size(), 0) < 0) return;
+  if (entries.empty()) return;
+  // If no thread is ready, the output is collected next. The same poll shows whether there is any.
+  const bool may_rest = node.running == nullptr && node.run_queue.empty();
+  if (may_rest) entries.insert(entries.end(), {{node.out.read_end(), POLLIN, 0}, {node.err.read_end(), POLLIN, 0}});
+  if (poll(entries.data(), entries.size(), 0) < 0) return;
+  if (may_rest) {
+    node.out.NoteBytes(node.turns, (entries[asked.size()].revents & POLLIN) != 0);
+    node.err.NoteBytes(node.turns, (entries.back().revents & POLLIN) != 0);
+  }
   for (size_t i = 0; i < asked.size(); ++i) {
     Remember(node, &asked[i]->process->answers, {asked[i]->fd, asked[i]->events, entries[i].revents});
   }

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -80,6 +81,11 @@ class OutputPipe {
   // Whether this one and another hold bytes: one question instead of a read of each, as most steps write to one of them
   // or to none.
   std::pair<bool, bool> HaveBytes(const OutputPipe& other) const;
+  // Whether the pipe held bytes after that turn of the node. Only a later turn can add any.
+  void NoteBytes(uint64_t turn, bool has_bytes) { last_look_ = {turn, has_bytes}; }
+  std::optional<bool> HasBytesAfter(uint64_t turn) const {
+    return last_look_.first == turn ? std::optional(last_look_.second) : std::nullopt;
+  }
   // Has the kernel announce the first write (SIGIO), so that a pipe to which nothing is ever written need not be asked.
   void AwaitFirstWrite();
   // Whether anything may have been written since AwaitFirstWrite. True if that was not called, or does not work here.
@@ -112,6 +118,7 @@ class OutputPipe {
   ScopedFd write_;
   ino_t inode_ = 0;
   uint64_t capacity_ = 0;
+  std::pair<uint64_t, bool> last_look_ = {UINT64_MAX, false};
   bool has_line_ = false;
   bool is_in_use_ = true;
   int announced_before_ = 0;

@@ -113,7 +113,7 @@ Outcome Write(Call& call) {
   PrepareSend(call, fd);
   if ((facts.flags & O_NONBLOCK) != 0) return Pass();
   struct stat status;
-  const ScopedFd file = SeeDescriptor(process, fd);
+  const SeenFile file(process, fd);
   if (fstat(file.get(), &status) != 0) return Pass();
   if (S_ISSOCK(status.st_mode)) return Send(call, fd, facts.ready);
   if (!facts.ready) {
@@ -187,7 +187,7 @@ Outcome OnAccept(Call& call) {
   if (!nonblocking && call.waited == nullptr) {
     int listens = 0;
     socklen_t size = sizeof listens;
-    getsockopt(BorrowDescriptor(call.thread, fd).get(), SOL_SOCKET, SO_ACCEPTCONN, &listens, &size);
+    getsockopt(SeenFile(call.thread, fd).get(), SOL_SOCKET, SO_ACCEPTCONN, &listens, &size);
     if (listens == 0 || (call.nr == SYS_accept4 && (call.args[3] & ~uint64_t{SOCK_CLOEXEC | SOCK_NONBLOCK}) != 0)) {
       return Pass();
     }

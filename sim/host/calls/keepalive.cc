@@ -39,6 +39,7 @@ Duration LongestConnect(int count) {
 }  // namespace
 
 const SocketTimers* FindTimers(const NodeState& node, int socket) {
+  if (node.network->timers.empty()) return nullptr;
   const auto found = node.network->timers.find(CookieOf(socket));
   return found == node.network->timers.end() ? nullptr : &found->second;
 }
@@ -81,7 +82,7 @@ void NoteKeepalive(NodeState& node, int socket, const sockaddr_storage* peer) {
 
 Outcome AcceptWithOptions(Call& call, int listener) {
   if (call.node.network == nullptr) return Pass();
-  const ScopedFd socket = BorrowDescriptor(call.thread, listener);
+  const SeenFile socket(call.thread, listener);
   const SocketTimers* timers = FindTimers(call.node, socket.get());
   if (timers == nullptr && Option(socket.get(), SOL_SOCKET, SO_KEEPALIVE) == 0) return Pass();
   return PassThen(call, [taken = timers == nullptr ? DefaultTimers(call.node) : *timers](Call& call) {

@@ -43,15 +43,24 @@ constexpr uint16_t kLastPort = 60999;
 
 constexpr int kMostWaiting = 65535;
 
-// An address that a call names, as it lies in the node's memory.
+// An address that a call names.
 struct NamedAddress {
-  uint64_t at = 0;
+  bool is_given = false;
+  bool is_valid = false;  // it has a family, and could be read
   uint32_t size = 0;
+  sockaddr_storage bytes = {};
 };
+
+NamedAddress ReadAddress(const Call& call, uint64_t at, uint32_t size) {
+  NamedAddress named = {at != 0, false, size};
+  named.is_valid = at != 0 && size >= sizeof(sa_family_t) && size <= sizeof named.bytes &&
+                   ReadMemory(call.pid(), at, &named.bytes, size);
+  return named;
+}
 
 // By two arguments of the call, of whose size the kernel takes the lower half alone.
 NamedAddress AddressIn(const Call& call, size_t at) {
-  return {call.args[at], static_cast<uint32_t>(call.args[at + 1])};
+  return ReadAddress(call, call.args[at], static_cast<uint32_t>(call.args[at + 1]));
 }
 
 // What an address leads to.
@@ -119,14 +128,9 @@ Reach ReachOfUnix(const Call& call, const sockaddr_un& address, uint64_t size, s
   return call.nr != SYS_bind && IsService(call, *text) ? Reach::kService : Reach::kNode;
 }
 
-bool ReadAddress(const Call& call, NamedAddress named, sockaddr_storage* address) {
-  return named.at != 0 && named.size >= sizeof(sa_family_t) && named.size <= sizeof *address &&
-         ReadMemory(call.pid(), named.at, address, named.size);
-}
-
-Reach ReachOf(const Call& call, NamedAddress named, std::string* text) {
-  sockaddr_storage storage{};
-  if (!ReadAddress(call, named, &storage)) return Reach::kNode;
+Reach ReachOf(const Call& call, const NamedAddress& named, std::string* text) {
+  const sockaddr_storage& storage = named.bytes;
+  if (!named.is_valid) return Reach::kNode;
   // With --allow-network the node is in the machine's network, whose services listen on the loopback addresses, too.
   const bool all_outside = call.node.config->allow_network;
   char name[INET6_ADDRSTRLEN] = {};
@@ -159,7 +163,7 @@ void LetOut(Call& call, const std::string& deed) {
 }
 
 // Refuses a call that would reach beyond the node.
-std::optional<Outcome> RefuseOutside(Call& call, const char* deed, NamedAddress address) {
+std::optional<Outcome> RefuseOutside(Call& call, const char* deed, const NamedAddress& address) {
   std::string text;
   const Reach reach = ReachOf(call, address, &text);
   if (reach == Reach::kPeers && call.node.network_failed) {
@@ -181,9 +185,9 @@ std::optional<Outcome> RefuseOutside(Call& call, const char* deed, NamedAddress 
 }
 
 // Prepares a connect or a send that may be for a published port. Returns the address to connect to in place of `to`.
-std::optional<sockaddr_storage> RedirectPublished(Call& call, int fd, NamedAddress to) {
-  sockaddr_storage address{};
-  if (!SeesPublishedPorts(call.node) || !ReadAddress(call, to, &address)) return std::nullopt;
+std::optional<sockaddr_storage> RedirectPublished(Call& call, int fd, const NamedAddress& to) {
+  sockaddr_storage address = to.bytes;
+  if (!SeesPublishedPorts(call.node) || !to.is_valid) return std::nullopt;
   if (!MayBePublished(call.node, address)) return std::nullopt;
   if (call.node.network_failed) {
     call.node.Find("network", "no-network", {{"deed", "reach"}, {"address", "a published port"}});
@@ -286,10 +290,9 @@ void GiveInternetPort(NodeState& node, int socket, sockaddr_storage own) {
 }
 
 // Names a socket without a name, where the kernel would do so in this call, and draw the name.
-void NameIfUnnamed(Call& call, int fd) {
+void NameIfUnnamed(Call& call, const SeenFile& socket) {
   sockaddr_storage own{};
   socklen_t size = sizeof own;
-  const ScopedFd socket = BorrowDescriptor(call.thread, fd);
   if (getsockname(socket.get(), reinterpret_cast<sockaddr*>(&own), &size) != 0) return;
   if (IsInternet(own)) return GiveInternetPort(call.node, socket.get(), own);
   if (own.ss_family == AF_NETLINK) {
@@ -304,10 +307,10 @@ void NameIfUnnamed(Call& call, int fd) {
 
 // Whether the kernel may name a socket in a call that sends or connects it to that address (none: where it is connected
 // to). Asking the socket takes three calls.
-bool MayBeNamed(const Call& call, NamedAddress to) {
-  sa_family_t family = AF_UNSPEC;
-  if (to.at == 0) return call.node.names_at_send;
-  if (!ReadValue(call.pid(), to.at, &family)) return false;
+bool MayBeNamed(const Call& call, const NamedAddress& to) {
+  const sa_family_t family = to.bytes.ss_family;
+  if (!to.is_given) return call.node.names_at_send;
+  if (!to.is_valid) return call.nr != SYS_connect;  // a send binds the socket before it checks the address
   const bool disconnects = family == AF_UNSPEC && call.nr == SYS_connect;
   return family == AF_UNIX || family == AF_NETLINK ? call.node.names_at_send : !disconnects;
 }
@@ -326,7 +329,7 @@ std::vector<NamedAddress> Destinations(const Call& call) {
     // A longer address is cut off.
     const uint32_t size = std::min<uint32_t>(message.msg_namelen, sizeof(sockaddr_storage));
     if (message.msg_name != nullptr && size != 0) {
-      destinations.push_back({reinterpret_cast<uint64_t>(message.msg_name), size});
+      destinations.push_back(ReadAddress(call, reinterpret_cast<uint64_t>(message.msg_name), size));
     }
   }
   return destinations;
@@ -383,7 +386,7 @@ std::optional<Outcome> PrepareSend(Call& call, int fd) {
     RedirectPublished(call, fd, to);
   }
   if (SharesDatagramPort(call.node)) RefreshPortGroups(call.node);
-  if (MayBeNamed(call, destinations.empty() ? NamedAddress() : destinations[0])) NameIfUnnamed(call, fd);
+  if (MayBeNamed(call, destinations.empty() ? NamedAddress() : destinations[0])) NameIfUnnamed(call, {call.thread, fd});
   return std::nullopt;
 }
 
@@ -422,23 +425,21 @@ Outcome OnSocket(Call& call) {
 }
 
 // A connect to another node. It takes until that answers, in virtual time, so the kernel must not wait for it.
-Outcome ConnectToPeer(Call& call, int fd, const std::optional<sockaddr_storage>& redirected) {
-  const ScopedFd socket = BorrowDescriptor(call.thread, fd);
+Outcome ConnectToPeer(Call& call, const SeenFile& socket, const sockaddr_storage& address) {
+  const int fd = static_cast<int>(call.args[0]);
   int type = 0;
   socklen_t size = sizeof type;
   if (getsockopt(socket.get(), SOL_SOCKET, SO_TYPE, &type, &size) != 0 || type != SOCK_STREAM) return Pass();
   if (call.waited != nullptr) return WithTrueError(call, fd, Pass());
-  sockaddr_storage address{};
-  size = std::min<uint32_t>(static_cast<uint32_t>(call.args[2]), sizeof address);
-  if (!ReadMemory(call.pid(), call.args[1], &address, size)) return Pass();
-  if (redirected.has_value()) address = *redirected;
+  size = static_cast<uint32_t>(call.args[2]);
   NoteKeepalive(call.node, socket.get(), &address);
   const int flags = fcntl(socket.get(), F_GETFL);
-  fcntl(socket.get(), F_SETFL, flags | O_NONBLOCK);
+  const bool blocks = (flags & O_NONBLOCK) == 0;
+  if (blocks) fcntl(socket.get(), F_SETFL, flags | O_NONBLOCK);
   const int error = connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), size) == 0 ? 0 : errno;
   const int result = -TrueError(call.node, call.thread, fd, error);
-  fcntl(socket.get(), F_SETFL, flags);
-  const bool waits = (flags & O_NONBLOCK) == 0 && (result == -EINPROGRESS || result == -EALREADY);
+  if (blocks) fcntl(socket.get(), F_SETFL, flags);
+  const bool waits = blocks && (result == -EINPROGRESS || result == -EALREADY);
   return waits ? HoldFor(call, fd, POLLOUT) : Return(result);
 }
 
@@ -453,17 +454,16 @@ Outcome OnConnect(Call& call) {
   const int fd = static_cast<int>(call.args[0]);
   const std::optional<sockaddr_storage> redirected = RedirectPublished(call, fd, to);
   if (reach == Reach::kNode) RefreshPortGroups(call.node);
-  if (to.at != 0 && call.waited == nullptr && MayBeNamed(call, to)) NameIfUnnamed(call, fd);
+  const SeenFile socket(call.thread, fd);
+  if (to.is_given && call.waited == nullptr && MayBeNamed(call, to)) NameIfUnnamed(call, socket);
   call.node.probe_needed = true;
-  return reach == Reach::kPeers || redirected.has_value() ? ConnectToPeer(call, fd, redirected) : Pass();
+  if (reach != Reach::kPeers && !redirected.has_value()) return Pass();
+  return ConnectToPeer(call, socket, redirected.value_or(to.bytes));
 }
 
 // Binds the socket in the node's place where the kernel would draw the name. The call's result, if so.
-std::optional<int> BindToOwnChoice(Call& call, int socket, sockaddr_storage address, size_t size) {
+std::optional<int> BindToOwnChoice(Call& call, int socket, int domain, sockaddr_storage address, size_t size) {
   constexpr size_t kLeastOfSix = 24;  // without the scope's id
-  int domain = 0;
-  socklen_t domain_size = sizeof domain;
-  getsockopt(socket, SOL_SOCKET, SO_DOMAIN, &domain, &domain_size);
   // An old way to say any address of IPv4.
   const bool any = reinterpret_cast<const sockaddr_in&>(address).sin_addr.s_addr == INADDR_ANY;
   if (address.ss_family == AF_UNSPEC && domain == AF_INET && any) address.ss_family = AF_INET;
@@ -481,24 +481,23 @@ std::optional<int> BindToOwnChoice(Call& call, int socket, sockaddr_storage addr
 }
 
 Outcome OnBind(Call& call) {
-  const size_t size = AddressIn(call, 1).size;
-  sockaddr_storage address{};
-  if (size < sizeof(sa_family_t) || size > sizeof address || !ReadMemory(call.pid(), call.args[1], &address, size)) {
-    return Pass();
-  }
+  const NamedAddress named = AddressIn(call, 1);
+  if (!named.is_valid) return Pass();
+  const size_t size = named.size;
+  const sockaddr_storage& address = named.bytes;
   const ScopedFd socket = BorrowDescriptor(call.thread, static_cast<int>(call.args[0]));
   int domain = 0;
   socklen_t domain_size = sizeof domain;
   getsockopt(socket.get(), SOL_SOCKET, SO_DOMAIN, &domain, &domain_size);
   if (domain == AF_UNIX && address.ss_family != AF_UNIX) return Pass();  // fails
-  if (const auto refused = RefuseOutside(call, "bind to", AddressIn(call, 1))) return *refused;
+  if (const auto refused = RefuseOutside(call, "bind to", named)) return *refused;
   if (!socket.valid()) return Pass();
   if (IsInternet(address) && IsPublished(call.node, socket.get(), ntohs(PortOf(address)))) return Return(-EADDRINUSE);
-  std::optional<int> error = BindToOwnChoice(call, socket.get(), address, size);
+  std::optional<int> error = BindToOwnChoice(call, socket.get(), domain, address, size);
   // Datagrams come from here on; connections once it listens.
   int type = 0;
   socklen_t type_size = sizeof type;
-  getsockopt(socket.get(), SOL_SOCKET, SO_TYPE, &type, &type_size);
+  if (IsInternet(domain)) getsockopt(socket.get(), SOL_SOCKET, SO_TYPE, &type, &type_size);
   if (type == SOCK_DGRAM && SharesPort(socket.get())) {
     const auto* name = reinterpret_cast<const sockaddr*>(&address);
     if (!error.has_value() && bind(socket.get(), name, static_cast<socklen_t>(size)) == 0) error = 0;

@@ -139,7 +139,7 @@ bool WriteToBuffers(const Call& call, const std::vector<Buffer>& buffers, const 
 
 Outcome HoldFor(Call& call, int fd, short events) {
   int64_t deadline = kNever;
-  const ScopedFd borrowed = BorrowDescriptor(call.thread, fd);
+  const SeenFile borrowed(call.thread, fd);
   timeval timeout{};
   socklen_t size = sizeof timeout;
   const int option = events == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO;
@@ -166,7 +166,7 @@ std::optional<Outcome> TryWithoutBlocking(Call& call, int fd) {
 bool IsStream(Thread& thread, int fd) {
   int type = 0;
   socklen_t size = sizeof type;
-  const ScopedFd borrowed = BorrowDescriptor(thread, fd);
+  const SeenFile borrowed(thread, fd);
   return getsockopt(borrowed.get(), SOL_SOCKET, SO_TYPE, &type, &size) == 0 && type == SOCK_STREAM;
 }
 

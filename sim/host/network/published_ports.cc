@@ -92,7 +92,7 @@ sockaddr_storage OwnAddressLike(const NodeState& node, const sockaddr_storage& a
 bool SeesPublishedPorts(const NodeState& node) { return IsOfEngine(node) || node.config->PublishesPortsTo(*node.spec); }
 
 bool IsPublished(const NodeState& node, int socket, uint16_t port) {
-  return !IsOfEngine(node) && Find(node, ProtocolOf(socket), port) != nullptr;
+  return SeesPublishedPorts(node) && !IsOfEngine(node) && Find(node, ProtocolOf(socket), port) != nullptr;
 }
 
 bool MayBePublished(const NodeState& node, const sockaddr_storage& address) {

@@ -32,6 +32,10 @@ class SeenFile {
   SeenFile(const Process& process, int fd) : kept_(KeptCopy(process, fd)) {
     if (kept_ == nullptr) own_ = SeeDescriptor(process, fd);
   }
+  // For any use, as BorrowDescriptor.
+  SeenFile(Thread& thread, int fd) : kept_(KeptCopy(*thread.process, fd)) {
+    if (kept_ == nullptr) own_ = BorrowDescriptor(thread, fd);
+  }
   int get() const { return kept_ != nullptr ? kept_->get() : own_.get(); }
 
  private:

@@ -249,9 +249,15 @@ Found SkipRounds(Stepper& stepper, const std::vector<uint64_t>& period, uint64_t
   return stepper.Step(period.size()) ? Found::kEndlessLoop : Found::kStop;
 }
 
-bool FollowsSpinHint(const Stepper& stepper) {
-  uint32_t code = 0;
-  return ReadValue(stepper.tid(), stepper.registers().instruction() - sizeof code, &code) && EndsWithSpinHint(code);
+// An interrupt can land anywhere in the loop. Other bytes may look like the hint, which costs only a short look.
+bool IsNearSpinHint(const Stepper& stepper) {
+  char near[64];
+  if (!ReadValue(stepper.tid(), stepper.registers().instruction() - sizeof near / 2, &near)) return false;
+  for (uint32_t at = 0, code = 0; at + sizeof code <= sizeof near; ++at) {
+    std::memcpy(&code, near + at, sizeof code);
+    if (EndsWithSpinHint(code)) return true;
+  }
+  return false;
 }
 
 enum class Round : uint8_t { kSame, kOther, kUnknown, kStop };
@@ -353,7 +359,7 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, boo
   if (ptrace(PTRACE_INTERRUPT, thread.tid, nullptr, nullptr) != 0) return Found::kNothing;
   Stepper stepper(thread.tid, wait, status);
   if (!stepper.AwaitInterruption()) return Found::kStop;
-  if (!must_give_way && time.needs_spin_hint() && !FollowsSpinHint(stepper)) {
+  if (!must_give_way && time.needs_spin_hint() && !IsNearSpinHint(stepper)) {
     stepper.GoOn(thread.traces_calls);
     return Found::kNothing;
   }

@@ -20,8 +20,8 @@ namespace gyre {
 class RunTime {
  public:
   // A thread that was found in a loop before is looked at soon. A few short looks come before the first full one, and
-  // find only short loops. Without `looks_early`, they need the thread to be at a PAUSE instruction, where a spin loop
-  // spends most of its time. `is_lone`: no other thread can change its memory, and it gets no short looks.
+  // find only short loops. Without `looks_early`, they need the thread to be near a PAUSE instruction.
+  // `is_lone`: no other thread can change its memory, and it gets no short looks.
   RunTime(const Thread& thread, bool looks_early, bool is_lone);
 
   bool IsToBeLookedAt();

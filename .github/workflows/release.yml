@@ -14,7 +14,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Build on Debian 12
         run: docker run --rm --env GITHUB_REPOSITORY --volume "$PWD:/source" debian:12 sh -c 'apt-get update && /source/tools/release/package /source/dist'
       - name: Allow user namespaces
@@ -42,7 +42,7 @@ jobs:
           npm install "$GITHUB_WORKSPACE"/dist/*.tgz
           (npx gyre new javascript workload && npx gyre sweep --shrink-budget 5) || [ $? -eq 1 ]
           ls seeds/*.json
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
           path: |
@@ -55,8 +55,8 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
           path: dist

@@ -50,7 +50,7 @@ runs:
         ACTIONS_GYRE_TIME_BUDGET: ${{ inputs.time-budget }}
       run: bash "$GITHUB_ACTION_PATH/run-action"
     - if: always() && steps.sweep.outputs.results != ''
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.artifact }}
         path: ${{ steps.sweep.outputs.results }}

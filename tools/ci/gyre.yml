@@ -7,6 +7,6 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: OWNER/gyre/tools/ci@v0.1.0
         with: {time-budget: 300}

@@ -9,6 +9,8 @@ as_user = find_program('as-user')
 # As Go calls the processor that nodes and guests are built for.
 go_arch = host_arch == 'x86_64' ? 'amd64' : host_arch
 
+test_data = get_option('data') == '' ? '' : meson.project_source_root() / get_option('data')
+
 subdir('base')
 subdir('bench')
 subdir('checkers')

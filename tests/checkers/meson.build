@@ -6,6 +6,6 @@ checkers_test = executable('checkers_test',
   'agreement_test.cc', 'chain_clocks_test.cc', 'kafka_test.cc', 'linearizable_test.cc', 'lock_test.cc', 'reference_test.cc',
   'set_full_test.cc', 'small_objects_test.cc', 'transactions_test.cc', 'verdicts_test.cc',
   kwargs: hot_test_code, dependencies: [test_histories, words, doctest])
-checkers_env = {'GYRE_DATA': meson.project_source_root() / get_option('data')}
+checkers_env = {'GYRE_DATA': test_data}
 test('checkers', checkers_test, env: checkers_env, timeout: 600)
 test('checkers_all', checkers_test, env: checkers_env + {'RANDOM_HISTORIES': '100000'}, suite: 'wide', timeout: 3600)

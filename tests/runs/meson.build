@@ -1,7 +1,7 @@
 # Whole runs of build/gyre with real nodes. They take seconds each, so they are a suite of their own. They run as an ordinary
 # user, as most people do, but for the few that need root for something else.
 runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root(),
-  'GYRE_DATA': meson.project_source_root() / get_option('data')}
+  'GYRE_DATA': test_data}
 # Each case names its part of tools/check (tests/tiers/tiers.py).
 foreach name : [
   'against', 'antithesis', 'assertions', 'bad_input', 'bare_sweep', 'bisect', 'busy_machine', 'cause', 'clusters',

@@ -8,11 +8,11 @@ tools_test = executable('tools_test',
   kwargs: tool_code, dependencies: [cli, test_histories, doctest])
 test('tools', tools_test, timeout: 300,
   env: {'GYRE_SOURCE': meson.project_source_root(),
-    'GYRE_DATA': meson.project_source_root() / get_option('data')})
+    'GYRE_DATA': test_data})
 # Writes golden texts and the parts of READMEs that are made from the code; read the difference before committing it.
 run_target('texts', command: tools_test,
   env: {'GYRE_UPDATE_GOLDEN': '1', 'GYRE_SOURCE': meson.project_source_root(),
-    'GYRE_DATA': meson.project_source_root() / get_option('data')})
+    'GYRE_DATA': test_data})
 test('install_packages', find_program('python3'), args: [files('install_packages_test.py'), meson.project_source_root()])
 test('pictures', find_program('python3'), args: [files('pictures_test.py'), meson.project_source_root() / 'tests/golden'])
 

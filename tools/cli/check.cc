@@ -3,6 +3,7 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "sim/history/edn.h"
@@ -24,7 +25,6 @@ namespace gyre {
 namespace {
 
 constexpr size_t kAnomaliesShown = 3;
-constexpr size_t kHelpColumns = 100;
 
 struct CheckCommandOptions {
   std::string workload = Option(&workload, "", {.name = "workload",
@@ -100,18 +100,9 @@ struct CheckedHistory : CheckOutcome {
 
 // All kinds, in lines of help.
 std::string Kinds() {
-  std::string text = "Kinds:";
-  size_t column = text.size();
-  for (const Judge& judge : Judges()) {
-    const std::string word = Concat(" ", judge.kind, &judge == &Judges().back() ? "" : ",");
-    if (column + word.size() > kHelpColumns) {
-      text += "\n      ";
-      column = 6;
-    }
-    text += word;
-    column += word.size();
-  }
-  return text;
+  std::vector<std::string> kinds;
+  for (const Judge& judge : Judges()) kinds.emplace_back(judge.kind);
+  return Hanging("Kinds: ", absl::StrJoin(kinds, ", "));
 }
 
 // A value as JSON or, if it is none, as EDN: {"x": 0} or {:x 0}.
@@ -339,9 +330,9 @@ const Subcommand<CheckCommandOptions> kCheckCommand(
      .words = "[-w KIND] FILE...",
      .summary = "Check histories from files",
      .about = "Checks histories for anomalies. FILE can be a run directory from gyre, Jepsen or etcd's robustness "
-              "tests, Jepsen's history.edn, history.txt or log, your own operations as JSON or CSV, or - for standard "
-              "input. Histories from other tools are checked by Jepsen's current rules, and gyre's "
-              "histories by gyre's rules.",
+              "tests, a pack named *.pack, Jepsen's history.edn, history.txt or log, your own operations as JSON or "
+              "CSV, or - for standard input. Histories from other tools are checked by Jepsen's current rules, and "
+              "gyre's histories by gyre's rules.",
      .example = "gyre check -w cas-register --initial 0 history.edn",
      .least = 1,
      .most = CommandForm::kAny,

@@ -194,15 +194,16 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
 
 const Subcommand<SaveOptions> kSaveCommand(
     {.name = "save",
-     .words = "[DIR] FILE",
+     .words = "DIR FILE",
      .summary = "Save a stored run as a seed file to replay later",
-     .about = "Saves the stored run in DIR as the seed file FILE: its configuration, operations, faults and digests, "
-              "its expected verdict and its description. For a failure, gyre also measures how often variants of the "
-              "run fail, so that `gyre replay FILE` can tell a fix from a harmless edit. Paths in FILE are relative to "
-              "FILE. It has only the environment variables that the run needs. With --update, the run replaces the one "
-              "in an existing FILE, which keeps its description and stays a regression test. Without DIR, "
-              "--update runs FILE itself again. If the bug is fixed, FILE records that, and later replays are cheap.",
-     .example = "gyre save store/latest seeds/lost.json --story 'The leader ...'",
+     .about = "Saves the stored run or pack DIR as the seed file FILE, with its configuration, operations, faults, "
+              "digests and expected verdict. For a failure, gyre also measures how often variants of the run fail, so "
+              "that `gyre replay FILE` can tell a fix from a harmless edit. FILE has relative paths, and only the "
+              "environment variables that the run needs.\n\n"
+              "With --update, the run replaces the one in an existing FILE, which keeps its description and stays a "
+              "regression test. Only --update works without DIR: it then runs FILE again. If the bug is fixed, FILE "
+              "records that, and later replays are cheap.",
+     .example = "gyre save store/latest seeds/lost.json --regression\ngyre save --update seeds/lost.json",
      .least = 1,
      .most = 2,
      .question = kQuestion,

@@ -94,8 +94,21 @@ class Anomalies(unittest.TestCase):
     def test_other_words(self):
         self.assertIn("| 22 | precondition-failed | yes |", doc("errors").stdout)
         self.assertIn("`lin-kv`", doc("services").stdout)
-        self.assertEqual(doc("G-singel").stderr,
-                         "gyre: Unknown workload or anomaly 'G-singel'; did you mean G-single?\n")
+        self.assertEqual(doc("G-singel").stderr, "gyre: Unknown topic 'G-singel'; did you mean G-single?\n")
+
+    @unittest.skipIf(doc("manual").returncode, "the build directory is outside the checkout")
+    def test_pages(self):
+        for word, page in [("limits", "limits.md"), ("gyre.toml", "reference/gyre-toml.md"),
+                           ("Glossary", "concepts/glossary.md"), ("reference/docker.md", "reference/docker.md"),
+                           ("internals", "internals/README.md")]:
+            with self.subTest(word):
+                self.assertEqual(doc(word).stdout, read(f"docs/{page}"))
+        self.assertNotIn("<!--", doc("getting-started").stdout)
+        for word in "compose", "docker":  # A guide and a finding have these names too.
+            self.assertTrue(doc(word).stdout.endswith(f"gyre doc reference/{word}\n"), word)
+        self.assertIn("faults?", doc("fautls").stderr)
+        for word in "", "../README", "guides":
+            self.assertEqual(doc(word).returncode, 254, word)
 
 
 if __name__ == "__main__":

@@ -1,13 +1,10 @@
-// `gyre doc`: the requests of each workload and the replies that nodes must give, made of the shapes that check them;
-// and what the anomalies of verdicts are.
-#include <filesystem>
-#include <system_error>
-
+// `gyre doc`: a workload's requests and responses, an anomaly's definition, or a page of the manual.
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/base/spelling.h"
 #include "tools/cli/chapters.h"
 #include "tools/cli/command.h"
+#include "tools/cli/manual.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -25,57 +22,76 @@ std::string DocOf(const std::string& word) {
   return chapter.empty() ? "" : Concat(chapter, "\n");
 }
 
-std::string Topics() {
+// The shortest argument that prints each page.
+std::vector<std::string> TopicsOfPages(const std::vector<ManualPage>& pages) {
+  std::vector<std::string> topics;
+  for (const ManualPage& page : pages) {
+    const bool is_taken = !DocOf(page.name).empty() || PagesNamed(page.name, pages).front().file != page.file;
+    topics.push_back(is_taken ? page.full_name : page.name);
+  }
+  return topics;
+}
+
+std::string Topics(const std::vector<ManualPage>& pages) {
   const auto list = [](const std::vector<std::string>& names) { return Hanging("  ", absl::StrJoin(names, ", ")); };
-  return Concat("`gyre doc NAME` describes one of these.\n\nWorkloads, with their requests and responses:\n",
-                list(WorkloadNames()), "\n\nAnomalies and findings that a result can name:\n", list(AnomalyNames()),
+  return Concat("`gyre doc NAME` describes one of these.\n\n",
+                pages.empty() ? "" : Concat("Pages of the manual:\n", list(TopicsOfPages(pages)), "\n\n"),
+                "Workloads, with their requests and responses:\n", list(WorkloadNames()),
+                "\n\nAnomalies and findings that a result can name:\n", list(AnomalyNames()),
                 "\n\nOther topics:\n  errors    the error codes of responses\n  services  the key-value stores that "
                 "nodes can use\n  all       all workloads, errors and services\n"
                 "  manual    the directory of the installed manual\n");
 }
 
-absl::Status NoDocOf(const std::string& word) {
-  std::vector<std::string> names = WorkloadNames();
+absl::Status NoDocOf(const std::string& word, const std::vector<ManualPage>& pages) {
+  std::vector<std::string> names = TopicsOfPages(pages);
   names.insert(names.end(), {"errors", "manual", "services"});
+  for (std::string& workload : WorkloadNames()) names.push_back(std::move(workload));
   for (std::string& anomaly : AnomalyNames()) names.push_back(std::move(anomaly));
   const std::vector<std::string> near = NearestNames(word, names);
   return absl::NotFoundError(Concat(
-      "Unknown workload or anomaly '", EscapeForTerminal(word), "'; ",
+      "Unknown topic '", EscapeForTerminal(word), "'; ",
       near.empty() ? "`gyre doc` lists them." : Concat("did you mean ", absl::StrJoin(near, " or "), "?")));
 }
 
-// The binary is in bin/ of an installation, or in a build directory of a checkout.
-ExitStatus PrintManualDirectory(const Console& console) {
-  std::error_code error;
-  const std::filesystem::path prefix =
-      std::filesystem::read_symlink("/proc/self/exe", error).parent_path().parent_path();
-  for (const char* directory : {"share/doc/gyre/docs", "docs"}) {
-    if (!std::filesystem::exists(prefix / directory / "reference/gyre-toml.md", error)) continue;
-    console.PrintLines(Concat((prefix / directory).string(), "\n"));
-    return ExitStatus::kValid;
+ExitStatus PrintTopic(const std::string& word, const std::vector<ManualPage>& pages, const Console& console) {
+  std::vector<ManualPage> matches = PagesNamed(word, pages);
+  if (const std::string text = DocOf(word); !text.empty()) {
+    console.Print(text);
+  } else if (matches.empty()) {
+    return Refuse(NoDocOf(word, pages), console);
+  } else {
+    const absl::StatusOr<std::string> page = ReadManualPage(matches.front());
+    if (!page.ok()) return Refuse(page.status(), console);
+    console.PrintLines(*page);
+    matches.erase(matches.begin());
   }
-  console.Complain(Concat("The manual is not in ", EscapeForTerminal((prefix / "share/doc/gyre").string()),
-                          ". Install one of gyre's packages as a whole, or use `gyre help`."));
-  return ExitStatus::kUsage;
+  for (const ManualPage& other : matches) console.PrintLines(Concat("\nSee also: gyre doc ", other.full_name, "\n"));
+  return ExitStatus::kValid;
 }
 
 ExitStatus Doc(CommandLine<NoOptions>& line, const Console& console) {
-  if (line.positional == Words{"manual"}) return PrintManualDirectory(console);
-  const std::string text = line.positional.empty() ? Topics() : DocOf(line.positional[0]);
-  if (text.empty()) return Refuse(NoDocOf(line.positional[0]), console);
-  console.Print(text);
+  const absl::StatusOr<std::string> manual = ManualDirectory();
+  if (line.positional == Words{"manual"}) {
+    if (!manual.ok()) return Refuse(manual.status(), console);
+    console.PrintLines(Concat(*manual, "\n"));
+    return ExitStatus::kValid;
+  }
+  const std::vector<ManualPage> pages = manual.ok() ? ManualPagesIn(*manual) : std::vector<ManualPage>();
+  if (!line.positional.empty()) return PrintTopic(line.positional[0], pages, console);
+  console.Print(Concat(Topics(pages), manual.ok() ? "" : Concat("\n", manual.status().message(), "\n")));
   return ExitStatus::kValid;
 }
 
 const Subcommand<NoOptions> kDoc(
     {.name = "doc",
-     .words = "[WORKLOAD|ANOMALY|errors|services|all|manual]",
-     .summary = "Describe a workload's protocol, or an anomaly",
-     .about = "Describes the requests and responses of a workload, or explains an anomaly that a result names. Without "
-              "an argument, it lists the topics.",
-     .example = "gyre doc broadcast\ngyre doc G-single",
+     .words = "[PAGE|WORKLOAD|ANOMALY|errors|services|all|manual]",
+     .summary = "Print a page of the manual, a workload's protocol or an anomaly",
+     .about = "Prints a page of the manual, describes the requests and responses of a workload, or explains an anomaly "
+              "that a result names. Without an argument, it lists the topics.",
+     .example = "gyre doc faults\ngyre doc broadcast\ngyre doc G-single",
      .most = 1,
-     .question = "gyre doc takes one workload or anomaly, or no argument for a list."},
+     .question = "gyre doc takes one topic, or no argument for a list."},
     Doc);
 
 }  // namespace

@@ -13,7 +13,7 @@ cli_lib = static_library('cli',
   'test.cc', 'version.cc', 'why_late.cc', 'zoo.cc',
   'coverage_file.cc', 'debug.cc', 'needed_inputs.cc', 'new_files.cc', 'pack.cc', 'replay_search.cc', 'scenario.cc',
   'failed_test_alone.cc', 'report_runs.cc', 'saved_test.cc', 'shareable_seed.cc', 'sweep_steps.cc',
-  'known_failures.cc', 'record_fix.cc', 'sweep_command.cc',
+  'known_failures.cc', 'manual.cc', 'record_fix.cc', 'sweep_command.cc',
   text_source,
   kwargs: tool_code, dependencies: [web, pack, debugger])
 # Whole, as each command registers itself.

@@ -92,7 +92,8 @@ class InstallPackages(unittest.TestCase):
         (machine.path / "bin/dirname").symlink_to(shutil.which("dirname"))
         shutil.copytree(SCRIPT.parent / "compile", machine.path / "tools/compile")
         (machine.path / "build").mkdir()
-        for name, text in {"meson": meson, "nproc": "echo 2", "ninja": "echo built", "../build/gyre": "echo ran $1"}.items():
+        for name, text in {"meson": meson, "nproc": "echo 2", "ninja": "echo built",
+                           "../build/gyre": "echo ran $1; [ $1 = doctor ]"}.items():
             machine.program(name, text)
         return subprocess.run([shutil.copy(SCRIPT.parent / "quickstart", machine.path / "tools")], capture_output=True,
                               text=True, check=False, env={"PATH": str(machine.path / "bin")})
@@ -100,7 +101,7 @@ class InstallPackages(unittest.TestCase):
     def test_quickstart_without_apt(self):
         done = self.quickstart("dnf", "true")
         self.assertEqual((done.returncode, done.stderr), (0, ""))
-        self.assertRegex(done.stdout, r"(?s)built.*ran doctor")
+        self.assertRegex(done.stdout, r"(?s)built.*ran doctor.*ran test.*found the bug")
         for manager, command in (("dnf", "sudo dnf install ccache .* glibc-static .* llhttp-devel "),
                                  ("pacman", "sudo pacman -S --needed ccache .* llhttp "), ("zypper", "libsimdjson-dev")):
             done = self.quickstart(manager, "echo no simdjson; exit 1")

@@ -1,0 +1,1 @@
+../tutorial/06-partitions/retries.py

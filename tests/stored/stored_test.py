@@ -17,6 +17,9 @@ import serving  # noqa: E402
 from golden import Message  # noqa: E402
 
 RELEASES = sorted(glob.glob(f"{STORED}/*.tar.xz"))
+# Parts of larger stores, which also have runs of containers, servers and `gyre run`. Only lin-kv has its program.
+# Directories, the kernel and the CPU are placeholders. The manifests lack system files, and the runs lack `calls`.
+EXCERPTS = sorted(glob.glob(f"{STORED}/excerpts/*.tar.xz"))
 MADE_IN = "/tmp/gyre-stored"  # where the runs had their program
 STATUS = {True: 0, False: 1, "unknown": 2}
 SWEEP = ("sweep", "-w", "lin-kv", "--bin", "./node.py", "--node-count", "2", "--time-limit", "1", "--concurrency", "4n", "--keep", "0")
@@ -82,6 +85,20 @@ class Stored(runs.RunsTestCase):
                     done = self.gyre(search, wrong, "--time-budget", "1", "--store", "searched")
                     self.assertIn(done.status, (0, 1, 2), str(done))
                     Message("rules-changed-run-recorded").assert_in(done.out)
+
+    def test_excerpts_open(self):
+        self.assertTrue(EXCERPTS)
+        for archive in EXCERPTS:
+            with self.subTest(os.path.basename(archive)):
+                self.open(archive)
+                records = glob.glob(f"{self.scratch}/**/run.json", recursive=True)
+                self.assertGreaterEqual(len(records), 2)
+                for run in map(os.path.dirname, records):
+                    self.gyre("explain", run, status=0)
+                    self.assertRegex(self.gyre("journal", run, status=0).out, r"\n +\S+  phase     end\n")
+                self.gyre("check", "store", status=1)
+                self.gyre("replay", "seeds", status=0)
+                self.gyre("merge", "all.db", "sweep.db", "part.db", "sweep.jsonl", status=0)
 
     def test_the_web_page_has_them(self):
         for archive in RELEASES:

@@ -21,6 +21,7 @@ std::vector<CommandOption> AllOptions() {
         if (!spec.typed) continue;
         const char* const takes = spec.takes == nullptr ? "" : spec.takes;
         CommandOption row{spec.name, spec.letter, takes, DefaultOf(entry), HelpOf(spec), {}};
+        if (row.meaning.find("(default: ") != std::string::npos) row.otherwise.clear();
         if (entry.kind == OptionEntry::kRefused) row.meaning = Concat("Refused: ", spec.help);
         if (entry.kind == OptionEntry::kIgnored) row.meaning = Concat("Ignored: ", spec.help);
         if (spec.page == HelpPage::kWorkloads) {

@@ -111,6 +111,24 @@ class Costs(runs.RunsTestCase):
         options = ("--node-count", 2, "--rate", 100, "--time-limit", 2, "--latency", 1, "--seed", 1, "--doublecheck", "--json")
         self.assertEqual(self.gyre("test", "-w", "echo", "--bin", "./relay.py", *options, status=0).json()["grade"], "exact")
 
+    def calls_for_each(self, unit, *options):
+        """The system calls of gyre's own thread. Two runs of different lengths cancel the startup."""
+        counts = []
+        for seconds in "0.2", "1":
+            output = subprocess.check_output(["strace", "-c", "-U", "calls,name", "-o", "calls", runs.GYRE, "test", "--seed", "1", "--json",
+                                              "--rate", "100", "--time-limit", seconds, *options], cwd=self.scratch)
+            counts.append((int(self.read("calls").split()[-2]), json.loads(output.splitlines()[-1])[unit]))
+        return (counts[1][0] - counts[0][0]) / (counts[1][1] - counts[0][1])
+
+    @runs.long
+    def test_the_system_calls_of_an_operation(self):
+        self.gyre("new", "python", "workload", status=0)
+        self.assertLess(self.calls_for_each("operations", "--nemesis", "none"), 255)
+
+    @runs.long
+    def test_the_system_calls_of_a_message(self):
+        self.assertLess(self.calls_for_each("messages", "-w", "broadcast", "--node-count", "5", "--bin", runs.built("cpp-broadcast-flood")), 7)
+
     def test_the_resolver_files_seem_unchanged(self):
         self.gyre(*PLAIN, "--", "/usr/bin/python3", "-c", RESOLVER_FILES, status=0)
 

@@ -179,6 +179,16 @@ static void machine(void) {
   SAY("free_port_twice_in_40", "%s", yes(twice));
   SAY("ports_ascend", "%s", yes(p[0] < p[1]));
   SAY("ports_adjacent", "%s", yes(p[0] + 1 == p[1]));
+  twice = 0;
+  for (int i = 0, on = 1; i < 40; i++) {
+    int s = socket(AF_INET, SOCK_STREAM, 0);
+    struct sockaddr_in any = local(0);
+    setsockopt(s, SOL_SOCKET, i < 20 ? SO_REUSEADDR : SO_REUSEPORT, &on, sizeof on);
+    bind(s, (void*)&any, sizeof any);
+    p[i] = port_of(s);
+    for (int j = 0; j < i; j++) twice |= p[i] == p[j];
+  }
+  SAY("open_port_twice_in_40", "%s", yes(twice));
   int s[2];
   tcp_pair(s);
   int port = port_of(s[0]);
@@ -273,6 +283,10 @@ static void streams(void) {
     for (;;) pause();
   usleep(500);
   kill(child, SIGKILL);
+  char path[40], state = '?';
+  sprintf(path, "/proc/%d/stat", child);
+  fscanf(fopen(path, "r"), "%*d %*s %c", &state);
+  SAY("state_right_after_kill", "%c", state);
   int gone = waitpid(child, 0, WNOHANG) > 0;
   SAY("dead_right_after_kill", "%s", yes(gone));
   if (!gone) wait(0);

@@ -58,19 +58,22 @@ if (fs.opendirSync(folder).readSync().name === "b") throw new Error("another ord
 
 
 class NativeOutcomes(runs.RunsTestCase):
-    """outcomes.tsv lists what the probes print on Linux. Seeds must print the same, or limits.md must name the source."""
+    """outcomes.tsv lists what the probes print on Linux. Seeds must print all that and nothing else, or limits.md must name the source."""
 
     def check(self, probe, *command):
         with (PROBES / "outcomes.tsv").open(encoding="utf-8") as file:
             rows = [row for row in csv.reader(file, delimiter="\t") if row[0] == probe]
         limits = LIMITS.read_text(encoding="utf-8")
-        missing = {(source, outcome) for _, source, outcomes in rows for outcome in outcomes.split() if f"`{source}`" not in limits}
+        missing = {(row[1], outcome) for row in rows for outcome in row[2].split() if f"| `{row[1]}` |" not in limits}
         self.assertTrue(missing)
+        allowed = missing | {(row[1], outcome) for row in rows for outcome in "".join(row[3:4]).split()}
+        seen = set()
         for seed in range(1, 101):
-            missing -= set(re.findall(r"(?m)^@(\w+) (\S+)$", self.gyre("run", *DATE, "--seed", seed, *command, status=0).out))
-            if not missing:
+            seen |= set(re.findall(r"(?m)^@(\w+) (\S+)$", self.gyre("run", *DATE, "--seed", seed, *command, status=0).out))
+            if missing <= seen and seed >= 9:  # each property has varied by then
                 break
-        self.assertEqual(sorted(missing), [])
+        self.assertEqual(sorted(missing - seen), [])
+        self.assertEqual(sorted(each for each in seen - allowed if f"`{each[0]}`" not in limits), [])
 
     @runs.long
     def test_c(self):
@@ -83,7 +86,7 @@ class NativeOutcomes(runs.RunsTestCase):
     def test_python(self):
         self.check("python", *PYTHON, self.write("probe.py", (PROBES / "probe.py").read_text(encoding="utf-8")))
 
-    @runs.languages
+    @runs.wide
     def test_node_js(self):
         self.check("node", "--", "node", self.write("probe.js", (PROBES / "probe.js").read_text(encoding="utf-8")))
 

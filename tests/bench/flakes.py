@@ -166,13 +166,12 @@ def search(gyre: list[str], tree: Tree, budget: float, seeds: range) -> Trial:
         report.seek(0)
         output = ESCAPE_SEQUENCE.sub("", report.read())
     os.close(terminal)
-    # Each failed test starts a paragraph, and gyre wraps long lines.
-    paragraphs = "\n".join(" ".join(paragraph.split()) for paragraph in output.split("\n\n"))
-    listed = re.findall(r"^(.+?): \d+ of \d+ seeds?, first seed (\d+)", paragraphs, re.M)
+    listed = re.findall(r"^(.+?): \d+ of \d+ seeds?, first seed (\d+)", output, re.M)
+    listed.sort(key=lambda each: -int(each[1]))  # a test is listed for each of its messages
     if not is_interrupted or not (listed or re.search(r"^\d+ seeds? passed", output, re.M)):
         raise SystemExit(f"gyre ended early or without a verdict in {tree.directory}:\n{output}{errors[-1000:]}")
     trial.first_runs = {name: int(seed) for name, seed in listed if int(seed) in seeds[:len(trial.seconds)]}
-    trial.date = "".join(re.findall(r"--date '?([-+:T\d]+)", paragraphs)[:1])
+    trial.date = "".join(re.findall(r"--date '?([-+:T\d]+)", output)[:1])
     return trial
 
 

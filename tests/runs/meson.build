@@ -9,7 +9,7 @@ foreach name : [
   'explain', 'faults', 'hang_up', 'ignore', 'kept_seeds', 'libraries', 'limits', 'mistakes', 'mounts', 'mutations', 'named_nodes',
   'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_shrinking', 'own_tests', 'own_timeouts', 'own_workloads',
   'judge', 'locks', 'machine', 'phases', 'power', 'probes', 'project', 'races', 'report_runs', 'runner_start', 'several_bugs',
-  'starts',
+  'starts', 'suites',
   'plan', 'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'serial', 'server_errors', 'services', 'examples', 'sharing', 'shrink', 'slurm',
   'snapshots', 'sockets', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes',
   'variants', 'verdicts', 'zoo'
@@ -39,8 +39,8 @@ test('runs_engines', find_program('python3'), args: files('engines_test.py'), en
 test('runs_restricted', find_program('python3'), args: files('restricted_test.py'), env: runs_env, depends: gyre,
   suite: 'runs', timeout: 300, is_parallel: false, priority: 100)
 # The wide versions of some have a test of their own.
-foreach name : ['bisect', 'busy_machine', 'debugger', 'examples', 'ignore', 'kinds', 'locks', 'mutations', 'new', 'nodes', 'outages', 'retries',
-    'same_again', 'serial', 'sharing', 'shrink', 'txn_nodes', 'zoo']
+foreach name : ['bisect', 'busy_machine', 'debugger', 'examples', 'ignore', 'kinds', 'locks', 'machine', 'mutations', 'new', 'nodes', 'outages',
+    'retries', 'same_again', 'serial', 'sharing', 'shrink', 'suites', 'txn_nodes', 'zoo']
   test('runs_' + name + '_all', as_user, args: ['python3', files(name + '_test.py'), '--all'], env: runs_env, depends: gyre,
     suite: ['runs', 'wide'], timeout: 4 * 3600)
 endforeach

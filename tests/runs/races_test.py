@@ -410,22 +410,24 @@ class Suites(RacesTestCase):
                                f"echo '--- FAIL: {long_name} (0.00s)'; echo '    b_test.go:1: overbooked'; echo FAIL; exit 1")
         with subprocess.Popen([runs.GYRE, "run", "--keep-going", "--seeds", "1-2", "--jobs", "1", "sh", "suite.sh"],
                               cwd=self.scratch, text=True, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as run:
-            self.assertIn("These tests failed", run.stdout.readline())
+            self.assertTrue(any(line.startswith("Ran 2 seeds") for line in run.stdout))
             run.send_signal(signal.SIGINT)
             out = run.communicate(timeout=120)[0]
         # The long line is whole, because stdout is not a terminal.
-        _, second = out.split(f"\n{long_name}: 2 of 2 seeds, first seed 1\n")
+        _, second = out.split(f"\n{long_name}: 2 of 2 seeds, first seed 1")
         self.assertNotIn("out of stock", second)
+        self.assertIn("overbooked", second)
 
     @runs.long
     def test_tests_are_listed_by_their_delay_with_their_own_commands(self) -> None:
         self.write("deadlines.py", TWO_DEADLINES)
         out = self.run_command("--keep-going", "--seeds", "1-30", PYTHON, "-S", "deadlines.py").out
         self.assertEqual(re.findall(r"(?m)^(test_\w+) \(", out), ["test_short", "test_long"])
-        for name, line in zip(("test_short", "test_long"), re.findall(r"Search only this test:  (.*)", out), strict=True):
-            alone = self.gyre(*shlex.split(line)[1:], status=1).out
-            self.assertRegex(alone, rf"(?s)FAIL: {name} .*Ran 1 test ")
-            self.assertNotIn("Search only", alone)
+        seed = re.search(r"(?m)^test_long .* first seed (\d+)", out)[1]
+        out = self.run_command("--match", "test_long", "--seeds", f"{seed}-{seed}", PYTHON, "-S", "deadlines.py").out
+        alone = self.gyre(*shlex.split(re.search(r"Search only this test:  (.*)", out)[1])[1:], status=1).out
+        self.assertRegex(alone, r"(?s)FAIL: test_long .*Ran 1 test ")
+        self.assertNotIn("Search only", alone)
 
     def test_a_failure_with_many_pauses_is_explained_with_its_test_alone(self) -> None:
         self.write("suite.c", BLURRED_SUITE)

@@ -26,16 +26,23 @@ bool SoundsLikeFailure(std::string_view message) {
 // The last message of the log that sounds like a failure, or otherwise the last message.
 std::string GoMessageOf(Lines log) {
   std::vector<std::string> messages;
+  std::string rest;  // the further lines of the last message
   for (const std::string_view line : log) {
     const std::string_view text = Trimmed(line);
     if (Contains(TextBefore(text, " "), ".go:") && TextBefore(text, " ").ends_with(':')) {
       messages.emplace_back(Contains(text, " ") ? TextAfter(text, " ") : "");
+      rest.clear();
     } else if (!messages.empty() && (text.starts_with("Error:") || text.starts_with("Messages:"))) {  // testify
       messages.back() += Concat(messages.back().empty() ? "" : " ", Trimmed(TextAfter(text, ":")));
+    } else if (IndentOf(line) > 0 && !text.empty()) {
+      rest += Concat(rest.empty() ? "" : " ", text);
     }
   }
   const auto failure = std::find_if(messages.rbegin(), messages.rend(), SoundsLikeFailure);
-  return failure != messages.rend() ? *failure : messages.empty() ? "" : messages.back();
+  return failure != messages.rend() ? *failure
+         : messages.empty()         ? ""
+         : messages.back().empty()  ? rest
+                                    : messages.back();
 }
 
 bool IsGoCrash(std::string_view line) { return line.starts_with("panic: ") || line.starts_with("fatal error: "); }

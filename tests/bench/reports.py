@@ -28,9 +28,9 @@ def check(failing: Path) -> tuple[object, str]:
     if not (failing / "experiments.json").exists():
         failing = Path(gyre("shrink", failing, "--jobs", 1, "--store", failing.resolve().parents[1])["store"])
     run = failing.resolve()
-    result, report = json.loads((run / "run.json").read_text())["result"], gyre("explain", run)
+    operations, report = len(report_checks.invocations(run)), gyre("explain", run)
     with report_checks.claimed_runs(run) as copies:
-        held = [report_checks.supports_claim(result, gyre("replay", copy, "--nearby", 0)) for copy in copies]
+        held = [report_checks.supports_claim(operations, gyre("replay", copy, "--nearby", 0)) for copy in copies]
     is_listed = (run / "shrunk").exists() or not report["faults_note"]
     return (report_checks.missing_items(run, report) or ("all items" if is_listed else "faults not minimal"),
             "no claim" if not held else "claim holds" if any(held) else "WRONG CLAIM")

@@ -168,9 +168,9 @@ def report_lists_each_item(missing: list[object]) -> bool:
 
 
 @law
-def claim_is_a_run(failing: Json, others: list[Json]) -> bool:
+def claim_is_a_run(operations: int, others: list[Json]) -> bool:
     """If a report says that the run passes without an item, it does, and it still has its operations."""
-    return not others or any(report_checks.supports_claim(failing, other) for other in others)
+    return not others or any(report_checks.supports_claim(operations, other) for other in others)
 
 
 @law

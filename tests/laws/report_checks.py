@@ -71,7 +71,7 @@ def claimed_runs(run: Path) -> Iterator[list[Path]]:
         yield copies
 
 
-def supports_claim(failing: Json, other: Json) -> bool:
-    """Both are results of runs."""
+def supports_claim(operations: int, other: Json) -> bool:
+    """`other` is the result of a run. A pass does not count the recovery check, so `operations` must not either."""
     passes = other["valid"] is True or other["anomaly"] == "no-success"
-    return bool(passes and other["operations"] >= max(1, failing["operations"] // 2))
+    return bool(passes and other["operations"] >= max(1, operations // 2))

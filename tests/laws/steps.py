@@ -131,7 +131,7 @@ def shrink(user: User) -> None:
     user.check(law_book.report_lists_each_item, missing, show=str(missing))
     with report_checks.claimed_runs(run) as copies:
         others = [user.shell.run(f"gyre replay --json --nearby 0 {quote(str(copy))}", user.checkout.cwd).json for copy in copies]
-    user.check(law_book.claim_is_a_run, shrunk, others)
+    user.check(law_book.claim_is_a_run, len(report_checks.invocations(run)), others, show=str(others))
     user.paste_from(done)
 
 

@@ -5,6 +5,7 @@ quick_pages = ['readme', 'checking-histories', '01-echo']
 foreach page : run_command(guide_python, guide_test, '--list', check: true).stdout().split()
   test('guide_' + page, guide_python, args: [guide_test, '--as-user', 'GuideTest.test_' + page.underscorify()],
     env: {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}, depends: gyre,
-    suite: page in quick_pages ? 'runs' : ['runs', {'testcontainers': 'docker'}.get(page, 'long')], timeout: 900)
+    suite: page in quick_pages ? 'runs' : ['runs', {'skill': 'slow', 'testcontainers': 'docker', 'workers': 'slow'}.get(page, 'long')],
+    timeout: 900)
 endforeach
 test('guide_excerpts', guide_python, args: [guide_test, 'ExcerptTest'], suite: 'runs')

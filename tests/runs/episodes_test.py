@@ -67,7 +67,7 @@ class Episodes(runs.RunsTestCase):
                   "--time-limit", 10, "--seed", 1, status=0)
         self.assertIn("connection-refused", [op.get("error") for op in self.history()])
 
-    @runs.long
+    @runs.slow
     def test_a_failure_shrinks_to_plain_faults(self):
         self.gyre("sweep", *RAFT, "--bin", runs.built("cpp-raft"), "--nemesis", "partition", "--nemesis-schedule", "episodes",
                   "--seeds", "1-20", *runs.FIRST_FAILURE, "--", "--bug", "leader-reads-locally", status=1)

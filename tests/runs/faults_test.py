@@ -41,7 +41,7 @@ for line in sys.stdin:
 
 
 class Faults(runs.RunsTestCase):
-    @runs.long
+    @runs.slow
     def test_wrong_nodes_are_convicted_and_right_ones_are_not(self):
         for program, fault, bug, anomaly in WRONG:
             with self.subTest(bug=bug, fault=fault):

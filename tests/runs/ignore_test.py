@@ -193,6 +193,7 @@ class Suites(runs.RunsTestCase):
         self.check(CARGO, "cargo test --offline --no-fail-fast", ["cargo test --offline"], ["cargo test --offline typo"],
                    "cargo test --offline --no-run", skip=(r"#\[test]", r"\g<0> #[ignore]"))
 
+    @runs.slow
     @runs.languages
     def test_node(self):
         self.check(NODE, "node --test", skip=SKIP_SCRIPT)

@@ -111,6 +111,7 @@ class Locks(stack.StackTestCase):
         self.sh("rustc -g set.rs")
         self.finds_only_without_lock("set.rs", "-w", "g-set", "--node-count", 1, "--bin", "./set", "--")
 
+    @runs.slow
     @runs.languages
     def test_a_report_of_the_race_detector_is_a_failure(self):
         self.sh("go build -race broadcast.go")

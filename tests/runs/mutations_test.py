@@ -102,7 +102,7 @@ class Mutations(runs.RunsTestCase):
         self.write("client.py", CLIENT, 0o755)
         self.trial("--client", "./client.py")
 
-    @runs.long
+    @runs.slow
     def test_python(self):
         self.trial("-w", "/usr/bin/python3 -BS seats.py", *LOAD)
 

@@ -21,7 +21,7 @@ def listed(name, text):
 
 
 class New(runs.RunsTestCase):
-    @runs.long
+    @runs.slow
     def test_every_pair_runs_at_once(self):
         told = self.gyre("new", "--help", status=0).out
         languages, workloads = listed("Languages", told), listed("Workloads", told)

@@ -110,7 +110,7 @@ class Nodes(runs.RunsTestCase):
                 store = next(outcome["store"] for outcome in convicted if outcome["store"])
                 self.assertEqual(json.loads(self.read(f"{store}/results.json"))["findings"], [], str(done))
 
-    @runs.long
+    @runs.slow
     def test_right_in_cpp(self):
         self.right(RIGHT, cpp, "1-20" if runs.ALL else "1-2")
 
@@ -118,7 +118,7 @@ class Nodes(runs.RunsTestCase):
     def test_right_in_python(self):
         self.right((RIGHT if runs.ALL else []) + RIGHT_IN_PYTHON_ONLY, python, "1-5" if runs.ALL else "1-1")
 
-    @runs.long
+    @runs.slow
     def test_wrong_in_cpp(self):
         self.wrong(WRONG, cpp, "1-200", *(FEW if runs.ALL else FIRST))
 

@@ -64,7 +64,7 @@ class OwnTests(StackTestCase):
             groups = re.findall(r"(?m)^  \S+ \(\S+: (.*)\)[,:] \d seeds?\b", printed)
             self.assertEqual(groups, ["TestSeats: no response in # s", "TestSeats: seat # was sold twice"], printed)
 
-    @runs.long
+    @runs.slow
     def test_run_explains_the_test_that_it_reports(self):
         self.write("test_two.py", """import threading, time, unittest
 class Suite(unittest.TestCase):

@@ -431,7 +431,7 @@ class Libraries(OwnWorkloadTestCase):
             self.shell("cd workload; go build -o seats seats.go gyre.go", status=0)
             self.assertRegex(self.gyre("test", "-w", "workload/seats", *SERVE, status=USAGE).err, "(?s)" + expected)
 
-    @runs.long
+    @runs.slow
     def test_new_javascript(self):
         self.needs("node")
         self.find_sample_bug("javascript")

@@ -84,7 +84,7 @@ class Plan(runs.RunsTestCase):
     def test_a_single_server(self):
         self.check_plan(6, ["db kill", "db clock back", "db pause long"], "-w", "./ping.py", "--service", "db=./db.py")
 
-    @runs.long
+    @runs.slow
     def test_a_stack(self):
         self.check_plan(18, ["db replace", "worker lag into", "worker lag out-of", "db reset long"],
                         "-w", "./ping.py", "--service", "db=./db.py", "--service", "worker=./worker.py")

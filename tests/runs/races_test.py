@@ -333,6 +333,7 @@ class Races(RacesTestCase):
                 self.run_command("--seed", 1, "--late", 0, "--coverage", "lcov.info", "./race", status=0)
                 self.assertTrue(self.covered(f"{directory}/lock_order.c"))
 
+    @runs.slow
     @runs.languages
     def test_each_kind_of_go_build(self) -> None:
         """GYRE_TEST_GO selects another Go toolchain."""
@@ -362,6 +363,7 @@ class Races(RacesTestCase):
         self.build("tickets.rs", "rustc -g tickets.rs")
         self.assert_found("tickets.rs:[78]", "./tickets")
 
+    @runs.slow
     @runs.languages
     def test_java(self) -> None:
         self.build("Account.java", "javac Account.java")
@@ -418,7 +420,7 @@ class Suites(RacesTestCase):
         self.assertNotIn("out of stock", second)
         self.assertIn("overbooked", second)
 
-    @runs.long
+    @runs.slow
     def test_tests_are_listed_by_their_delay_with_their_own_commands(self) -> None:
         self.write("deadlines.py", TWO_DEADLINES)
         out = self.run_command("--keep-going", "--seeds", "1-30", PYTHON, "-S", "deadlines.py").out

@@ -35,6 +35,7 @@ class Readme(runs.RunsTestCase):
         # These belong to the example programs and to Docker.
         self.assertEqual(mentioned - known, {"--flush", "--privileged"})
 
+    @runs.slow
     def test_correction_holds_at_any_rate(self) -> None:
         for rate, seconds in (1000, 1), (100_000, 0.1):
             self.gyre("test", "ci", "--rate", rate, "--time-limit", seconds, "--concurrency", "4n", "--seed", 1, status=1)

@@ -29,6 +29,7 @@ if sys.argv[0].endswith("_test.py"):
 wide = unittest.skipUnless(ALL, "wide: with --all")
 # For a case that takes more than a second or two of CPU time, and for one that needs another language's toolchain.
 long = tiers.part("long")
+slow = tiers.part("slow")
 languages = tiers.part("languages")
 
 GYRE = os.path.abspath(os.environ.get("GYRE", "build/gyre"))

@@ -98,7 +98,7 @@ class Sweeps(Case):
     def test_two_operations_of_a_model(self):
         self.assert_two_bugs_stay_apart(MODEL)
 
-    @runs.long
+    @runs.slow
     def test_two_invariants_with_one_helper(self):
         self.assert_two_bugs_stay_apart(INVARIANTS)
 

@@ -32,7 +32,7 @@ RAFT = ("lin-kv", "cpp-raft", "reads-locally", runs.CUT)
 
 
 class Shrink(runs.RunsTestCase):
-    @runs.long
+    @runs.slow
     def test_wrong_nodes(self):
         for workload, program, bug, options, anomaly, most in ROWS if runs.ALL else ROWS[:2]:
             with self.subTest(f"{program} {bug}"):
@@ -89,7 +89,7 @@ class Shrink(runs.RunsTestCase):
                     self.shrink_and_compare(store, 0.4)
                     self.shrink_and_compare(store)
 
-    @runs.long
+    @runs.slow
     def test_any_failing_seed_of_a_busy_raft_becomes_readable(self):
         for store in self.failing_runs(3, "-w", "lin-kv", "--node-count", 3, "--time-limit", 30, "--nemesis", "kill,partition", "--rate", 100,
                                        "--start-gap", 0, "--thread-schedule", "fifo",

@@ -132,6 +132,7 @@ class SharedStarts(SnapshotTestCase):
     def test_coverage_is_rejected(self):
         Message("coverage-without-snapshots").assert_in(self.sh(f"{SWEEP} --seeds 1-2 --seeds-per-start 2 --coverage c.info {PROBE}", 254))
 
+    @runs.slow
     def test_a_killed_block_costs_only_its_own_seeds(self):
         words = f"{SWEEP} --seeds 1-1002 --seeds-per-start 1000 --jobs 1 {PROBE} -- randomness".split()
         with subprocess.Popen(words, cwd=self.scratch, env=self.env, stdout=subprocess.DEVNULL) as sweep:

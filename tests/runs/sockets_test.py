@@ -154,7 +154,7 @@ runpy.run_path({runs.shutil.copy(runs.node("python/echo.py"), self.path("echo.py
             with open(os.path.join(self.scratch, run, "node-logs/n2.log"), encoding="utf8") as log:
                 self.assertEqual(log.read(), "the same\n", seed)
 
-    @runs.long
+    @runs.slow
     def test_real_time_does_not_slow_a_connection_down(self):
         # The kernel lets a connection begin with one segment if it had to ask for it three times, which takes some seconds.
         node = self.write("node.py", f"""#!/usr/bin/python3

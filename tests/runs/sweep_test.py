@@ -90,7 +90,7 @@ class Sweep(runs.RunsTestCase):
         self.sweep("--seeds", "1-60", "--db", name, status=1)
         self.assertEqual(self.rows(name), self.whole("1-60"))
 
-    @runs.long
+    @runs.slow
     def test_a_full_disk(self):
         def little_room():
             signal.signal(signal.SIGXFSZ, signal.SIG_IGN)

@@ -83,7 +83,7 @@ class Orders(Changes):
 class SlowRestart(Changes):
     """The sample server forgets a release in a restart. Only a request after the restart shows that."""
 
-    @runs.long
+    @runs.slow
     def test_a_slower_restart_is_not_a_fix(self):
         server = "workload/seatd.py"
         self.gyre("new", "python", "workload", status=0)

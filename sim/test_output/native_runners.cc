@@ -80,6 +80,7 @@ TestResults ReadGoogleTest(Lines lines) {
     if (test.size() < section.size() && !Contains(section[test.size()], "[  FAILED  ] ")) continue;
     const size_t place = FindLine(test, 1, [](std::string_view line) { return line.ends_with(": Failure"); });
     results.failures.push_back(WithMessage(test[0].substr(kRun.size()), MessageAt(test, place + 1)));
+    results.failures.back().is_unfinished = test.size() == section.size() && place >= test.size();
   }
   if (has_crashed) return results;
   results.counted = SumOfSummaries(

@@ -23,8 +23,9 @@ struct TestFailure {
   std::string assertion = {};  // one line, with the values of this run; empty: the output names no reason
   // The assertion without values, such as counts and ids, that differ between two runs with the same bug.
   std::string signature = {};
-  std::string id = {};      // the name in the runner's own list of failures, if that differs from `test`
-  std::string listed = {};  // the name for TestList::HasRun; empty: no list would have this test
+  std::string id = {};         // the name in the runner's own list of failures, if that differs from `test`
+  std::string listed = {};     // the name for TestList::HasRun; empty: no list would have this test
+  bool is_unfinished = false;  // the output ends in this test, before any of its assertions has failed
 
   bool operator==(const TestFailure& other) const = default;
 };

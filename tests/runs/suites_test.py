@@ -101,6 +101,13 @@ class Sorting(SuiteCase):
         done = self.gyre(*RUN, "--", "./suite", "no stock", status=1)
         self.assertEqual([test for test, _, _ in self.classes(done)], ["tally", "broken"])
 
+    def test_a_test_that_hangs_is_one_failure(self):
+        self.write("output", "[ RUN      ] Shop.Total\n[  FAILED  ] Shop.Total\n[ RUN      ] Shop.Stock\n")
+        done = self.gyre(*RUN, "--keep-going", "--seeds", "1-1", "--time-budget", 0.001, "--",
+                         "sh", "-c", "cat output; exec /usr/bin/python3 -c 'import signal; signal.pause()'", status=1)
+        self.assertEqual([test for test, _, _ in self.classes(done)], ["Shop.Total", None])
+        self.assertRegex(self.classes(done)[1][1], "^Shop.Stock did not finish. .*deadlocked")
+
     def test_a_search_without_time_draws_no_conclusion(self):
         done = self.gyre(*RUN, "--time-budget", 0.001, "--", "false", status=1)
         self.assertEqual((self.classes(done)[0][2], done.json()["out_of_time"]), ("unsorted", True))

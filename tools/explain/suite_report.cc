@@ -121,8 +121,13 @@ std::string SuiteReport::Add(const RunSummary& run) {
     ++entry->seeds;
     entry->is_always_with_text = entry->is_always_with_text && failed.has_wanted_text;
   };
-  for (size_t i = 0; i < failed.names.size(); ++i) add(failed.names[i], failed.assertions[i]);
-  if (HasUnnamedFailure(run)) add("", run.text);
+  // A hang and the test that hangs are one failure.
+  const bool is_stuck_in_test = !failed.unfinished.empty() && run.failure.anomaly != "command-failed";
+  for (size_t i = 0; i < failed.names.size(); ++i) {
+    if (!is_stuck_in_test || failed.names[i] != failed.unfinished) add(failed.names[i], failed.assertions[i]);
+  }
+  if (HasUnnamedFailure(run))
+    add("", is_stuck_in_test ? Concat(failed.unfinished, " did not finish. ", run.text) : run.text);
   return news;
 }
 

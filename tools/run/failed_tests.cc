@@ -19,6 +19,7 @@ FailedTests FailedTestsOf(const TestResults& results, const Program& program, co
     failed.names.push_back(name);
     failed.assertions.push_back(failure.assertion);
     failed.signatures.push_back(failure.signature);
+    if (failure.is_unfinished) failed.unfinished = name;
   }
   std::vector<std::string> words = program.args;
   words.insert(words.begin(), program.bin);
@@ -41,13 +42,15 @@ Json ToJson(const FailedTests& failed) {
                      Json::Array(failed.tolerated.begin(), failed.tolerated.end()),
                      Json::Array(failed.assertions.begin(), failed.assertions.end()),
                      Json::Array(failed.signatures.begin(), failed.signatures.end()),
-                     failed.has_wanted_text};
+                     failed.has_wanted_text,
+                     failed.unfinished};
 }
 
 FailedTests FailedTestsFromJson(const Json& json) {
   const Json::Array& parts = json.AsArray();
-  return {TextsOf(parts[0]), parts[1].AsBool(), TextsOf(parts[2]), parts[3].AsString(), parts[4].AsString(),
-          parts[5].AsBool(), TextsOf(parts[6]), TextsOf(parts[7]), TextsOf(parts[8]),   parts[9].AsBool()};
+  return {TextsOf(parts[0]),   parts[1].AsBool(), TextsOf(parts[2]),   parts[3].AsString(),
+          parts[4].AsString(), parts[5].AsBool(), TextsOf(parts[6]),   TextsOf(parts[7]),
+          TextsOf(parts[8]),   parts[9].AsBool(), parts[10].AsString()};
 }
 
 bool HasText(std::string_view output, std::string_view text) {

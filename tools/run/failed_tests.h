@@ -24,6 +24,7 @@ struct FailedTests {
   std::vector<std::string> assertions = {};
   std::vector<std::string> signatures = {};
   bool has_wanted_text = false;  // the output has TrialRequest::wanted_text
+  std::string unfinished = {};   // the name with TestFailure::is_unfinished, if any
 };
 
 // `program` is the command that printed the results.

@@ -109,8 +109,9 @@ commands write one with a small sample server, and find that server's bug:
   gyre new python workload
   gyre sweep
 
---serve runs your server's command on each node, and --compose runs containers.
-Each node behaves like a separate machine:
+--service NAME=COMMAND runs a server or a worker on the node NAME. --serve runs
+one command on the nodes n0, n1 and so on, and --compose runs containers. Each
+node behaves like a separate machine:
 
   network      localhost is the node itself, so all servers can use the same
                port. Other nodes are reachable by name (n0:8080) if they listen

@@ -277,7 +277,7 @@ ExitStatus ListNamedTests(std::string_view command, const Console& console) {
   if (!Exists(kTestFile)) {
     const std::string above = DirectoryAboveWithTests();
     const std::string advice =
-        above.empty() ? "`gyre new python workload` writes one, or name a program with --serve, --compose or --bin."
+        above.empty() ? "`gyre new python workload` writes one, or name a program with --service, --compose or --bin."
                       : Concat("run the command in ", EscapeForTerminal(above), ", which has one.");
     console.Complain(Concat("This directory has no ", kTestFile, "; ", advice));
     return ExitStatus::kUsage;

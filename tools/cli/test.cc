@@ -271,7 +271,7 @@ const Subcommand<TestOptions> kTestCommand(
      .about = "Runs one seed of a distributed system in virtual time, and checks what its clients saw. The options "
               "come from the command line, or from the test NAME in gyre.toml. Times take the unit shown, or a "
               "suffix: 50us, 10ms, 2s.",
-     .example = "gyre test -w ./seats.py --serve './seatd.py 8000' --nemesis kill\n"
+     .example = "gyre test -w ./seats.py --service app='./seatd.py 8000' --nemesis kill\n"
                 "gyre test -w broadcast --bin ./flood --node-count 25 --latency 10",
      .checks_words = false,
      .main_options = "workload serve compose bin client node-count nemesis time-limit rate latency seed json"},

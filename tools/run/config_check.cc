@@ -140,7 +140,8 @@ absl::Status CheckPrograms(const RunConfig& run) {
   const auto has_own = [](const NodeConfig& other) { return other.program.has_value() && !other.traits.is_client; };
   const bool names_node = std::any_of(run.nodes.begin(), run.nodes.end(), has_own);
   if (!names_node && HasNode(run, &NodeTraits::defines_operations)) {
-    return absl::InvalidArgumentError("Which system? Give it with --serve COMMAND, --compose FILE or --bin PATH.");
+    return absl::InvalidArgumentError(
+        "Which system? Give it with --service NAME=COMMAND, --compose FILE or --bin PATH.");
   }
   const std::string which = names_node ? Concat("Which program does ", node->name, " run") : "Which program";
   return absl::InvalidArgumentError(Concat(which, "? Give the node's program with --bin PATH."));

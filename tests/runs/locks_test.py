@@ -153,6 +153,9 @@ class Locks(stack.StackTestCase):
             self.assertIn("No thread was paused", self.gyre(*sweep, threaded, *words, status=0).out)
         for program in threaded, runs.built("cpp-echo"):
             self.assertNotIn("pause", self.gyre(*sweep, program, status=0).out)
+        longer = (*sweep[:-3], "--rate", 10, "--seeds", "1-21", "--bin", threaded)
+        self.assertRegex(self.gyre(*longer, status=0).out, "Threads paused in [1-7] seed")
+        self.assertNotIn("pause", self.gyre(*longer, "--thread-schedule", "brief", status=0).out)
 
     def test_a_node_with_one_thread_has_no_extra_stops(self):
         stops = []

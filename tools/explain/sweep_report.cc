@@ -48,6 +48,14 @@ std::string With(const std::string& drawn) {
   return drawn.empty() ? "" : Concat(" with ", drawn, " (chosen by the sweep)");
 }
 
+// A short sweep needs more seeds first. If most seeds have pauses, the user has chosen a schedule.
+std::string NoteOnPauses(uint64_t paused, uint64_t seeds) {
+  constexpr uint64_t kFewSeeds = 20;
+  if (paused == 0) return kNoPausesNote;
+  if (seeds < kFewSeeds || 2 * paused > seeds) return "";
+  return Concat("Threads paused in ", Counted(paused, "seed"), ". For rare races, add --thread-schedule brief.\n");
+}
+
 // A crash is named by a whole log line.
 std::string ShortName(const std::string& group) {
   constexpr size_t kNameColumns = 100;
@@ -68,7 +76,7 @@ void SweepReport::Add(const SweepOutcome& outcome) {
   if (outcome.against.has_value()) changes_.Add(SeedOf(outcome), *outcome.against, EndOf(outcome));
   coverage_.Add(outcome.seed, outcome.summary.coverage);
   unpaused_.insert(outcome.summary.unpaused.begin(), outcome.summary.unpaused.end());
-  paused_threads_ = std::max(paused_threads_, outcome.summary.paused_threads);
+  if (const std::optional<bool> paused = outcome.summary.paused_threads) paused_seeds_ = paused_seeds_.value_or(0) + (*paused ? 1 : 0);
   if (!outcome.summary.doublecheck.empty()) ++doublechecked_;
   const bool failed = IsFailure(outcome);
   const bool is_new = IsNewFailure(outcome);
@@ -130,7 +138,7 @@ std::string SweepReport::CoverageText() const {
   const auto is_announced = [](const auto& each) { return each.second.is_announced; };
   const bool is_brief = !has_passed && std::ranges::any_of(groups_, is_announced);
   std::string out = has_passed ? UnpausedWarning(unpaused_) : "";
-  if (has_passed && paused_threads_ == false) out += kNoPausesNote;
+  if (has_passed && paused_seeds_.has_value()) out += NoteOnPauses(*paused_seeds_, count_);
   if (const std::string covered = coverage_.Text(); !covered.empty()) out += Concat(covered, "\n");
   if (const std::string unseen = coverage_.Unseen(); !is_brief && count_ > 0 && !unseen.empty()) {
     out += Concat("faults never injected: ", unseen, "\n");

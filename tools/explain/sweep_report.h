@@ -84,7 +84,7 @@ class SweepReport {
   ExitStatus status_ = ExitStatus::kValid;
   SweepCoverage coverage_;
   std::set<std::string> unpaused_;
-  std::optional<bool> paused_threads_;  // in any seed
+  std::optional<uint64_t> paused_seeds_;  // nullopt: no server has threads
   std::map<ExitStatus, uint64_t> by_status_;
   std::map<std::string, Group> groups_;
   std::map<std::string, Group> old_groups_;  // of failures that the old program has, too

@@ -77,7 +77,8 @@ class Seeds(runs.RunsTestCase):
                                 ("./nowhere", 125), (runs.node("bad/never-answers-init.sh"), 125),
                                 (runs.node("bad/exits-at-once.sh"), 125), (runs.built("bad-spins"), 125)]:
             with self.subTest(program):
-                self.gyre("replay", "--bisect", "seeds/node.json", "--bin", program, status=status)
+                done = self.gyre("replay", "--bisect", "seeds/node.json", "--bin", program, status=status)
+                self.assertEqual(["commit is good" in done.out, "commit is bad" in done.out], [status == 0, status == 1])
 
     def test_a_directory_of_them(self):
         self.save(runs.built("cpp-broadcast"), "right", status=0)

@@ -378,6 +378,10 @@ class Replay {
         digests.IsReproduced(flags_.strict) && (variant_ == nullptr || variant_->summary.valid == run.result.valid);
     const ExitStatus status = StatusOfReplay(flags_.bisect ? ReplayMode::kBisect : ReplayMode::kOneRun, recorded,
                                              verdict_.answer, result, is_reproduced);
+    if (flags_.bisect) {
+      const char* const word = status == ExitStatus::kValid ? "good" : status == ExitStatus::kSkip ? "skipped" : "bad";
+      console_.Print(Concat("For git bisect, this commit is ", word, ".\n"));
+    }
     if (flags_.json) {
       Json json = ToJson(result);
       json.Set("status", static_cast<int>(status));

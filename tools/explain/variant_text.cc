@@ -105,7 +105,7 @@ std::string DescribeMissedPauses(const MissedPauses& missed) {
     const auto& [file, number, function] = missed.at_lines[i].line;
     const std::string& source = missed.at_lines[i].text;
     text += EscapeForTerminal(Concat("The saved pause at ", file.substr(file.rfind('/') + 1), ":", number,
-                                     function.empty() ? "" : " in ", function, " was not reached",
+                                     function.empty() ? "" : " in ", function, " moved or was not reached",
                                      source.empty() ? "." : ": ", source)) +
             "\n";
   }

@@ -11,6 +11,7 @@
 #include "sim/base/concat.h"
 #include "sim/clients/recovery.h"
 #include "tools/base/interrupt.h"
+#include "tools/base/plural.h"
 #include "tools/run/cores.h"
 #include "tools/run/run_script.h"
 #include "tools/search/changes.h"
@@ -271,7 +272,7 @@ class FailureSearch {
     if (is_cut_short_) return "time ran out";
     if (search_.uses_proof) return saved_.fixed->is_weak ? "the recorded proof of the fix is weak" : "";
     if (seeds < FreshSeedsNeeded(config_.found_by, 1))
-      return Concat("only ", seeds, " of the ", needed_seeds_, " seeds that gyre aims for have passed");
+      return Concat("it rests on ", Counted(seeds, "seed"), ", and gyre aims for ", needed_seeds_);
     return "";
   }
 

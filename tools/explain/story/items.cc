@@ -56,7 +56,7 @@ uint32_t MessageOfDecision(const Decision& decision, const std::vector<Decision>
 std::string MessageItemText(const Decision& decision, uint32_t number, const Story& story, const Evidence& evidence) {
   constexpr size_t kItemBodyColumns = 70;
   const Duration usual(DefaultOf(evidence.config(), decision.kind).value_or(0));
-  const std::string fate = decision.kind == "loss"        ? "is lost"
+  const std::string fate = decision.kind == "loss"        ? "is lost at random"
                            : decision.kind == "duplicate" ? "arrives twice"
                                                           : Concat("takes ", LengthInWords(Duration(decision.value)),
                                                                    " instead of ", LengthInWords(usual));

@@ -230,6 +230,8 @@ std::string SweepExercise::PlanText() const {
     text +=
         Concat("Faults left out: ", options_->has_faults ? absl::StrJoin(options_->left_out, ", ") : "all random ones",
                ". To add them:\n  ", options_->command_with_all, "\n");
+    if (!options_->has_real_servers && std::ranges::count(options_->left_out, "kill") > 0)
+      text += "A node that keeps its state only in memory loses it with kill, power or restart.\n";
   }
   return text.empty() ? "" : "\n" + text;
 }

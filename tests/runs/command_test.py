@@ -8,6 +8,7 @@ import re
 import shutil
 import socket
 import subprocess
+import tempfile
 import sys
 import unittest
 import xml.etree.ElementTree as ElementTree
@@ -350,6 +351,12 @@ class BadInput(CommandTestCase):
         Message("command-not-ended-after").assert_in(out)
         out = self.search("sh", "-c", "while :; do i=$((i + 1)); done", options=("--step-wall-limit", 1, "-j1"), status=2).out
         Message("loop-ever-step-wall").assert_in(out)
+
+    def test_a_command_that_writes_elsewhere(self):
+        self.assertIn("EXTRA_CACHE=", self.once("mkdir", "/usr/results", status=1))
+        with tempfile.TemporaryDirectory() as other:
+            self.once("mkdir", f"{other}/results", options=("--env", f"EXTRA_CACHE={other}"), status=0)
+            self.assertEqual(os.listdir(other), [])
 
     @runs.long
     def test_a_command_that_needs_another_machine_or_a_service(self):

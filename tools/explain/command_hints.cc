@@ -184,6 +184,10 @@ std::string HintForCommand(const RunConfig& config, const RunResult& result) {
   const Json* printed = result.anomalies.empty() ? nullptr : result.anomalies[0].witness.Find("printed");
   const auto is_printed = [&](std::string_view words) { return printed->AsString().find(words) != std::string::npos; };
   if (printed == nullptr) return "";
+  if (is_printed("Read-only file system") || is_printed("read-only file system")) {
+    return "Hint: the command can write only below the current directory, your home directory and /tmp. To add a "
+           "directory, pass it as a cache: --env EXTRA_CACHE=/path\n";
+  }
   if (std::none_of(std::begin(kUnknownHost), std::end(kUnknownHost), is_printed)) {
     return HintOfWithheldSecrets(config.program.env, printed->AsString());
   }

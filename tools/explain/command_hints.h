@@ -15,8 +15,8 @@ namespace gyre {
 // REQUIRES: the run has a standalone node.
 std::string EndOfCommand(const RunConfig& config, const RunResult& result);
 
-// A "Hint: ..." line if the command tried to reach another host, or a service now running on this machine. Otherwise
-// empty.
+// A "Hint: ..." line if the command tried to reach another host or a service of this machine, or to write to a
+// read-only directory. Otherwise empty.
 std::string HintForCommand(const RunConfig& config, const RunResult& result);
 
 // A hint that names the secret environment variables withheld from the command, or empty if there are none. With

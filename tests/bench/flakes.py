@@ -215,6 +215,8 @@ def measure(args: argparse.Namespace, tester: str, project: Project, commit: str
         result = f"reported failure in run {trial.found}, {trial.seconds[trial.found - 1]:.1f} s" if trial.found else "-"
         tests = "; ".join(f"{name} ({run})" for name, run in trial.first_runs.items())
         print(f"{project.name:16} {tester} {commit:6} {len(trial.seconds):4} runs  {result:38} failed: {tests or 'none'}", flush=True)
+        if trial.first_runs.get("(unnamed failure)") == 1:
+            raise SystemExit(f"The command fails outside its tests in {tree.directory}. Try it with gyre run --seed 1.")
         if args.explain and trial.found and tester != "native":
             print(f"{'':16} {explain(gyre, project, tree, trial, store)}", flush=True)
     return trial.found is not None

@@ -169,6 +169,7 @@ def measure_history(checkout: Checkout, control: str | None) -> list[bool]:
     culprit = make_history(checkout)
     command, options = checkout.project.search.split(" ", 1)
     if not (checkout.path / "store/last").exists():
+        checkout.sh("rm -f seeds/*.json store/*.md5", 0)  # A sweep passes over a failure that is already saved.
         checkout.sh(f"$GYRE {command} --jobs 1 --stop-after 1 {'' if '--seeds' in options else '--seeds 1-2000'} {options}", 1)
         checkout.sh("$GYRE shrink --jobs 1 --time-budget 300; ln -s $(readlink -f store/latest) store/last", 0)
     words, results = f"{checkout.project.name:33}", []

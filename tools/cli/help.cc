@@ -22,9 +22,7 @@ struct PageRow {
 };
 constexpr PageRow kPages[] = {
     {"faults", HelpPage::kFaults,
-     "For races between threads, use --thread-schedule brief. A sweep does so in every third seed. late also tests "
-     "timeouts, and random and pct reorder threads without delays. Those three are several times slower.\n\n"
-     "More options (`gyre help options` has --faults and --p-loss):"},
+     "More options (`gyre doc faults` explains these, --faults and --p-loss):"},
     {"limits", HelpPage::kLimits, "Limits of nodes and runs. A run reports each limit that it reaches."},
     {"reports", HelpPage::kReports, "Options for extra output during a run, and for extra files."},
     {"sweeps", HelpPage::kSweeps,

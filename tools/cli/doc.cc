@@ -49,7 +49,8 @@ absl::Status NoDocOf(const std::string& word, const std::vector<ManualPage>& pag
   for (std::string& workload : WorkloadNames()) names.push_back(std::move(workload));
   for (std::string& anomaly : AnomalyNames()) names.push_back(std::move(anomaly));
   const std::vector<std::string> near = NearestNames(word, names);
-  const char* const list = pages.empty() ? "the manual is not installed, and `gyre doc` lists the other topics." : "`gyre doc` lists them.";
+  const char* const list =
+      pages.empty() ? "the manual is not installed, and `gyre doc` lists the other topics." : "`gyre doc` lists them.";
   return absl::NotFoundError(Concat(
       "Unknown topic '", EscapeForTerminal(word), "'; ",
       near.empty() ? list : Concat("did you mean ", absl::StrJoin(near, " or "), "?")));

@@ -76,7 +76,9 @@ void SweepReport::Add(const SweepOutcome& outcome) {
   if (outcome.against.has_value()) changes_.Add(SeedOf(outcome), *outcome.against, EndOf(outcome));
   coverage_.Add(outcome.seed, outcome.summary.coverage);
   unpaused_.insert(outcome.summary.unpaused.begin(), outcome.summary.unpaused.end());
-  if (const std::optional<bool> paused = outcome.summary.paused_threads) paused_seeds_ = paused_seeds_.value_or(0) + (*paused ? 1 : 0);
+  if (const std::optional<bool> paused = outcome.summary.paused_threads) {
+    paused_seeds_ = paused_seeds_.value_or(0) + (*paused ? 1 : 0);
+  }
   if (!outcome.summary.doublecheck.empty()) ++doublechecked_;
   const bool failed = IsFailure(outcome);
   const bool is_new = IsNewFailure(outcome);

@@ -108,6 +108,12 @@ class Sorting(SuiteCase):
         self.assertEqual([test for test, _, _ in self.classes(done)], ["Shop.Total", None])
         self.assertRegex(self.classes(done)[1][1], "^Shop.Stock did not finish. .*deadlocked")
 
+    @runs.long
+    def test_two_tests_that_hang_are_two_failures(self):
+        code = "import os, signal; print('[ RUN      ] Shop.' + 'AB'[os.urandom(1)[0] % 2], flush=True); signal.pause()"
+        done = self.gyre(*RUN, "--keep-going", "--seeds", "1-20", "--", "/usr/bin/python3", "-Sc", code, status=1)
+        self.assertEqual(sorted(message.split()[0] for _, message, _ in self.classes(done)), ["Shop.A", "Shop.B"])
+
     def test_a_search_without_time_draws_no_conclusion(self):
         done = self.gyre(*RUN, "--time-budget", 0.001, "--", "false", status=1)
         self.assertEqual((self.classes(done)[0][2], done.json()["out_of_time"]), ("unsorted", True))

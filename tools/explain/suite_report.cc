@@ -84,12 +84,13 @@ std::string SuiteReport::MissingProof(const FailedTests& failed) const {
   return failed.missing_proof;
 }
 
-SuiteReport::Entry* SuiteReport::Find(const FailureGate& gate) {
+SuiteReport::Entry* SuiteReport::Find(const FailureGate& gate, const std::string& unfinished_test) {
   size_t messages = 0;
   Entry* last = nullptr;
   for (Entry& each : entries_) {
     if (each.gate.test != gate.test || (gate.test.empty() && each.gate.failure.anomaly != gate.failure.anomaly))
       continue;
+    if (gate.test.empty() && each.first.failed_tests.unfinished != unfinished_test) continue;
     const bool is_same = gate.test.empty() ? Compare(each.gate.failure, gate.failure) == FailureMatch::kSame
                                            : each.gate.message == gate.message;
     if (is_same || each.is_ignored) return &each;
@@ -108,7 +109,7 @@ std::string SuiteReport::Add(const RunSummary& run) {
   std::string news;
   const auto add = [&](const std::string& test, const std::string& message) {
     const FailureGate gate = FailureGate::Of(run, test);
-    Entry* entry = Find(gate);
+    Entry* entry = Find(gate, failed.unfinished);
     // The wanted text may have values, by which failures are not told apart.
     const bool is_first_match = !wanted_text_.empty() && entry != nullptr && !entry->is_ignored &&
                                 HasText(message, wanted_text_) && Wanted().empty();

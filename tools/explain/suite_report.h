@@ -61,7 +61,7 @@ class SuiteReport {
 
  private:
   std::vector<const Entry*> Sorted() const;
-  Entry* Find(const FailureGate& gate);
+  Entry* Find(const FailureGate& gate, const std::string& unfinished_test);
   bool IsIgnored(const std::string& name) const;
   // Whether the run has a failure that is not among its named tests, or may have one.
   bool HasUnnamedFailure(const RunSummary& run) const;

@@ -12,6 +12,7 @@
 #include "sim/faults/nemesis.h"
 #include "tests/tools/golden.h"
 #include "tools/cli/all_options.h"
+#include "tools/resolve/run_options.h"
 #include "workloads/registry.h"
 
 namespace gyre::documents_test {
@@ -54,6 +55,20 @@ std::string OptionTable() {
                     absl::StrJoin(row.commands, ", "), " | ", row.meaning, " |\n");
   }
   return table;
+}
+
+TEST_CASE("the role of each option of a run") {
+  constexpr const char* kRoles[] = {"scenario", "program", "fault", "check"};
+  std::string table;
+  for (const OptionEntry& entry : EntriesOf<RunOptions>()) {
+    const OptionSpec& spec = entry.spec;
+    if (!spec.typed || entry.kind != OptionEntry::kValue) continue;
+    table += Concat(spec.name, ": ", kRoles[static_cast<size_t>(spec.role)], spec.can_vary ? ", can vary" : "",
+                    spec.affects_start ? ", affects the start" : "");
+    for (const char* const fault : spec.needs_fault) table += fault == nullptr ? "" : Concat(", acts on ", fault);
+    table += "\n";
+  }
+  CheckGolden("option-roles.txt", table);
 }
 
 TEST_CASE("the commands in the manual") { CheckPart("docs/reference/commands.md", "commands", CommandTable()); }

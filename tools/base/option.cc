@@ -67,6 +67,12 @@ void OptionList::Close() {
   });
 }
 
+const OptionSpec* FindOption(const std::vector<OptionEntry>& entries, std::string_view name) {
+  const auto is_it = [&](const OptionEntry& entry) { return entry.spec.typed && entry.spec.name == name; };
+  const auto entry = std::ranges::find_if(entries, is_it);
+  return entry == entries.end() ? nullptr : &entry->spec;
+}
+
 std::vector<std::string> Choices::names() const {
   if (function_ != nullptr) return function_();
   return absl::StrSplit(words_, ' ', absl::SkipEmpty());

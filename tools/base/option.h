@@ -8,6 +8,7 @@
 // list of its options, from which the parser, --help, the table in the manual and run.json are made. Any thread.
 #pragma once
 
+#include <array>
 #include <concepts>
 #include <cstdint>
 #include <functional>
@@ -46,6 +47,14 @@ class Choices {
   std::vector<std::string> (*function_)() = nullptr;
 };
 
+// What an option of a test is for. tests/golden/option-roles.txt lists all of them.
+enum class OptionRole : uint8_t {
+  kScenario,  // anything else; a seed file keeps its value
+  kProgram,   // names the program under test, so the command needs no test of gyre.toml
+  kFault,     // a run without faults omits it
+  kCheck,     // a check or a limit; the replay of a seed file takes its value from today's gyre.toml
+};
+
 struct OptionSpec {
   const char* name;             // without dashes
   const char* takes = nullptr;  // a word for its value, or its unit: MS, SECONDS, MIB; nullptr: a flag
@@ -60,6 +69,10 @@ struct OptionSpec {
   absl::Status (*check)(const std::string& text) = nullptr;
   bool typed = true;  // false: it is only a member of run.json
   bool is_safe = false;  // run.json stores the text unmasked, because gyre must read it without the secrets
+  OptionRole role = OptionRole::kScenario;
+  bool can_vary = false;       // --vary may draw it from a range
+  bool affects_start = false;  // seeds that share the start of a cluster must draw the same value
+  std::array<const char*, 2> needs_fault = {};  // it has no effect unless --nemesis has one of these
 };
 
 // The help, with the choices in the place of {}.
@@ -110,6 +123,8 @@ struct OptionEntry {
   std::function<absl::Status(const Texts& texts)> read;
   std::function<Json()> show;
   bool is_number = false;  // or a flag, a time or another value that is not free text
+  void* place = nullptr;
+  void (*assign)(const void* from, void* to) = nullptr;
 };
 
 // The options of a struct under construction: each enters itself in the list that the thread has open.
@@ -147,7 +162,8 @@ void DescribeOption(Value* place, const OptionSpec& spec) {
              : std::same_as<Value, Ignored> ? OptionEntry::kIgnored
                                             : OptionEntry::kValue,
              [=](const Texts& texts) { return ReadOption(spec, texts, place); },
-             [=] { return ShowOption(spec, *place); }, kIsNumber<Value>});
+             [=] { return ShowOption(spec, *place); }, kIsNumber<Value>, place,
+             [](const void* from, void* to) { *static_cast<Value*>(to) = *static_cast<const Value*>(from); }});
 }
 
 // Declares the member at `place`; the initializer of that member. Returns the default.
@@ -171,6 +187,28 @@ class Described {
  public:
   Options value{};
 };
+
+// The rows of all options of a struct, sorted by name.
+template <typename Options>
+const std::vector<OptionEntry>& EntriesOf() {
+  static const Described<Options> described;
+  return described.entries();
+}
+// Returns nullptr unless an option of that name can be typed.
+const OptionSpec* FindOption(const std::vector<OptionEntry>& entries, std::string_view name);
+
+// Copies the options that have `role`.
+template <typename Options>
+void CopyOptions(OptionRole role, const Options& from, Options* to) {
+  Described<Options> source, target;
+  source.value = from;
+  target.value = *to;
+  for (size_t i = 0; i < target.entries().size(); ++i) {
+    const OptionEntry& entry = target.entries()[i];
+    if (entry.spec.role == role) entry.assign(source.entries()[i].place, entry.place);
+  }
+  *to = std::move(target.value);
+}
 
 // What is typed for the value, or stands for it in run.json: one text, or those of a list.
 Texts TextsOf(const Json& json);

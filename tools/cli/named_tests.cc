@@ -14,6 +14,7 @@
 #include "sim/base/text_file.h"
 #include "tools/base/program_name.h"
 #include "tools/base/test_file.h"
+#include "tools/resolve/run_options.h"
 #include "tools/resolve/user_command.h"
 
 namespace gyre {
@@ -165,7 +166,8 @@ std::string DirectoryAboveWithTests() {
 
 bool AsksForNamedTest(const OtherWords& words) {
   const bool names_program = std::any_of(words.given.begin(), words.given.end(), [](const std::string& option) {
-    return option == "bin" || option == "compose" || option == "node" || option == "serve" || option == "service";
+    const OptionSpec* const spec = FindOption(EntriesOf<RunOptions>(), option);
+    return spec != nullptr && spec->role == OptionRole::kProgram;
   });
   if (words.positional.empty()) return !names_program && Exists(kTestFile);
   return !names_program || Exists(kTestFile);
@@ -243,8 +245,11 @@ Words WordsOfTest(const Words& words, const std::vector<std::string>& dropped) {
 }
 
 Words WithoutFaultOptions(const Words& words) {
-  return WordsOfTest(words, {"faults", "longest-outage", "nemesis", "p-duplicate", "p-loss", "reorder", "repeat-client",
-                             "seeds-per-start", "start-crash", "upgrade-from"});
+  std::vector<std::string> faults;
+  for (const OptionEntry& entry : EntriesOf<RunOptions>()) {
+    if (entry.spec.role == OptionRole::kFault) faults.emplace_back(entry.spec.name);
+  }
+  return WordsOfTest(words, faults);
 }
 
 std::string DefinitionOf(const std::string& name) {

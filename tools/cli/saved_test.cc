@@ -113,16 +113,6 @@ void CopyPrograms(const RunConfig& from, RunConfig* to) {
   }
 }
 
-// The options that describe the system and its checks. All others make the scenario.
-void CopyChecksAndLimits(const RunConfig& from, RunConfig* to) {
-  const auto fields = [](auto& run) {
-    return std::tie(run.allow_network, run.availability, run.consistency_models, run.converge_within, run.cpu, run.date,
-                    run.disk, run.init_timeout, run.limits, run.lock_promise, run.max_line_bytes, run.max_messages,
-                    run.queue_order, run.recover_within, run.rpc_timeout, run.setup_timeout, run.step_wall_limit);
-  };
-  fields(*to) = fields(from);
-}
-
 // A variable that the failure needs replaces this shell's value, but not a value of gyre.toml.
 void KeepNeededVariables(const RunConfig& saved, NodeConfig* node) {
   const NodeConfig* before = FindNode(saved.nodes, node->name);
@@ -155,7 +145,8 @@ absl::Status FollowTest(const Recorded& recorded, RunConfig* config, bool* follo
   CopyTypedCommands(current, config);
   if (config->faults.size() < faults)
     notes->emplace_back("The replay omits the faults of a service that the test no longer has.");
-  if (now != before && (!before.empty() || !recorded.record.is_edited)) CopyChecksAndLimits(current, config);
+  if (now != before && (!before.empty() || !recorded.record.is_edited))
+    CopyOptions(OptionRole::kCheck, current, config);
   config->asked = current.asked;
   config->keeps_clients = current.keeps_clients;
   config->found_by.definition = now;

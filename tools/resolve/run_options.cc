@@ -246,8 +246,15 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   const auto asked_for = [&](const char* name) {
     return std::find(nemesis.faults.begin(), nemesis.faults.end(), name) != nemesis.faults.end();
   };
-  if (!nemesis.partition_kinds.empty() && !asked_for(nemesis_name::kPartition)) {
-    words->notes.push_back("--partition-kinds has no effect: it needs --nemesis partition.");
+  Described<RunConfig> given;
+  given.value = run;
+  for (size_t i = 0; i < given.entries().size(); ++i) {
+    const OptionSpec& option = given.entries()[i].spec;
+    std::vector<const char*> needed(option.needs_fault.begin(), std::ranges::find(option.needs_fault, nullptr));
+    if (needed.empty() || std::ranges::any_of(needed, asked_for)) continue;
+    if (given.entries()[i].show() == EntriesOf<RunConfig>()[i].show()) continue;
+    words->notes.push_back(Concat("--", option.name, " has no effect: it needs --nemesis ",
+                                  absl::StrJoin(needed, " or --nemesis "), "."));
   }
   for (const std::string& name : nemesis.faults) {
     if (!StruckBy(name, run).empty()) continue;
@@ -276,19 +283,6 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   if (run.nemesis_schedule == kTimetable && run.provenance.compose.empty() &&
       nemesis.targets != NemesisOptions().targets && std::none_of(nemesis.faults.begin(), nemesis.faults.end(), aims)) {
     words->notes.push_back("--fault-targets has no effect: it needs --nemesis with a fault other than partition.");
-  }
-  if (nemesis.restart_files != NemesisOptions().restart_files && !asked_for(nemesis_name::kKill)) {
-    words->notes.push_back("--restart-files has no effect: it needs --nemesis kill.");
-  }
-  const bool crashes = asked_for(nemesis_name::kKill) || asked_for(nemesis_name::kPower);
-  if (nemesis.crash_at != NemesisOptions().crash_at && !crashes) {
-    words->notes.push_back("--crash-at has no effect: it needs --nemesis kill or --nemesis power.");
-  }
-  if (!nemesis.disk_faults.empty() && !asked_for(nemesis_name::kDisk)) {
-    words->notes.push_back("--disk-faults has no effect: it needs --nemesis disk.");
-  }
-  if (nemesis.largest_jump.has_value() && !asked_for(nemesis_name::kClock)) {
-    words->notes.push_back("--largest-jump has no effect: it needs --nemesis clock.");
   }
   if (run.late != kUsualLate && run.thread_schedule != kLateSchedule) {
     words->notes.push_back("--late has no effect: it needs --thread-schedule late.");

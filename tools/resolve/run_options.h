@@ -46,7 +46,8 @@ struct RunOptions {
   std::string concurrency = Option(&concurrency, "1n", {.name = "concurrency",
                                                         .takes = "N",
                                                         .help = "Clients in total, or per node as in 4n",
-                                                        .check = CheckConcurrencyText});
+                                                        .check = CheckConcurrencyText,
+                                                        .can_vary = true});
   std::vector<std::string> client =
       Option(&client, {}, {.name = "client",
                            .takes = "[NAME=]COMMAND",
@@ -56,14 +57,16 @@ struct RunOptions {
       Option(&compose, {}, {.name = "compose",
                             .takes = "FILE",
                             .help = "Compose file to run (repeatable)",
-                            .form = ListForm::kRepeated});
+                            .form = ListForm::kRepeated,
+                            .role = OptionRole::kProgram});
   std::vector<std::string> env = Option(&env, {}, {.name = "env",
                                                    .takes = "K[=V]",
                                                    .help = "Environment variable to set (repeatable)",
                                                    .form = ListForm::kRepeated});
   std::string faults = Option(&faults, "", {.name = "faults",
                                             .takes = "FILE",
-                                            .help = "Faults to inject, one JSON object per line"});
+                                            .help = "Faults to inject, one JSON object per line",
+                                            .role = OptionRole::kFault});
   std::vector<std::string> files =
       Option(&files, {}, {.name = "files",
                           .takes = "A,B",
@@ -75,12 +78,15 @@ struct RunOptions {
                                                      .takes = "NAME[=COMMAND]",
                                                      .help = "Add a node, or set its program (repeatable)",
                                                      .letter = 'n',
-                                                     .form = ListForm::kRepeated});
+                                                     .form = ListForm::kRepeated,
+                                                     .role = OptionRole::kProgram});
   std::optional<uint64_t> node_count = Option(&node_count, {}, {.name = "node-count",
                                                                 .takes = "N",
                                                                 .help = "Number of nodes, called n0, n1, ...",
                                                                 .min = 1,
-                                                                .max = kMostNodes});
+                                                                .max = kMostNodes,
+                                                                .can_vary = true,
+                                                                .affects_start = true});
   std::vector<std::string> nodes = Option(&nodes, {}, {.name = "nodes",
                                                        .takes = "A,B,C",
                                                        .help = "Node names (n1 to n5 without --node-count)"});
@@ -90,11 +96,13 @@ struct RunOptions {
                                                     .page = HelpPage::kLimits});
   std::string serve = Option(&serve, "", {.name = "serve",
                                           .takes = "COMMAND",
-                                          .help = "Run an ordinary server as each node"});
+                                          .help = "Run an ordinary server as each node",
+                                          .role = OptionRole::kProgram});
   std::vector<std::string> service = Option(&service, {}, {.name = "service",
                                                            .takes = "NAMES=COMMAND",
                                                            .help = "Add a server or a worker (repeatable)",
-                                                           .form = ListForm::kRepeated});
+                                                           .form = ListForm::kRepeated,
+                                                           .role = OptionRole::kProgram});
   std::vector<std::string> setup = Option(&setup, {}, {.name = "setup",
                                                        .takes = "NAMES=COMMAND",
                                                        .help = "Create a service's first files (repeatable)",
@@ -107,7 +115,8 @@ struct RunOptions {
   std::string upgrade_from = Option(&upgrade_from, "", {.name = "upgrade-from",
                                                         .takes = "OLD",
                                                         .help = "Version to start with, for --nemesis upgrade",
-                                                        .page = HelpPage::kFaults});
+                                                        .page = HelpPage::kFaults,
+                                                        .role = OptionRole::kFault});
   bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
                                                   .help = "Run each seed twice, and compare the two runs"});
   MaelstromOptions maelstrom;

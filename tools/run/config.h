@@ -1,8 +1,7 @@
-// RunConfig: everything that decides a run. Each of its options is declared here, in one place: that makes it an option
-// of `gyre test` and `gyre sweep`, and a member of `config` in run.json. Plain values.
+// RunConfig: everything that decides a run. Each of its options is declared once, here or in option_groups.h: that
+// makes it an option of `gyre test` and `gyre sweep`, and a member of `config` in run.json. Plain values.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -19,211 +18,25 @@
 #include "sim/host/tracee/relocation.h"
 #include "sim/loop/simulation_config.h"
 #include "sim/net/decisions.h"
-#include "sim/net/network.h"
 #include "sim/nodes/node_spec.h"
 #include "tools/base/option.h"
 #include "tools/run/date.h"
 #include "tools/run/node_config.h"
+#include "tools/run/option_groups.h"
 #include "tools/run/secrets.h"
 #include "tools/run/seed_range.h"
-#include "workloads/txn_generator.h"
 
 namespace gyre {
 
 inline constexpr uint64_t kMostNodes = 100'000;
-inline constexpr uint64_t kBillion = 1'000'000'000;  // the limit of options that could be any number
-inline constexpr char kLateSchedule[] = "late";      // the thread schedules of pauses
+inline constexpr char kLateSchedule[] = "late";  // the thread schedules of pauses
 inline constexpr char kBriefSchedule[] = "brief";
-inline constexpr char kEpisodes[] = "episodes";      // the values of --nemesis-schedule
+inline constexpr char kEpisodes[] = "episodes";  // the values of --nemesis-schedule
 inline constexpr char kBursts[] = "bursts";
 inline constexpr char kTimetable[] = "timetable";
 inline constexpr Duration kUsualLate = Milliseconds(250);
 inline constexpr char kVirtualCpu[] = "virtual";
 inline constexpr char kCpuHelp[] = "CPU model that programs see: virtual or native";
-
-// How the options of these types are read and shown, and what texts others take.
-absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, Environment* value);
-Json ShowOption(const OptionSpec& spec, const Environment& value);
-absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, LatencyDistribution* value);
-Json ShowOption(const OptionSpec& spec, LatencyDistribution value);
-absl::Status CheckAvailabilityText(const std::string& text);
-absl::Status CheckSourcePattern(const std::string& text);
-std::vector<std::string> ConsistencyModelChoices();
-std::vector<std::string> DiskFaultChoices();
-std::vector<std::string> NemesisChoices();
-std::vector<std::string> PartitionKindChoices();
-
-// Options whose fields belong to the simulator: it has their defaults.
-struct NetworkOptions : NetworkConfig {
-  NetworkOptions() {
-    DescribeOption(&latency, {.name = "latency", .takes = "MS", .help = "Mean latency between nodes"});
-    DescribeOption(&distribution, {.name = "latency-dist",
-                                   .takes = "NAME",
-                                   .help = "constant, exponential or uniform",
-                                   .page = HelpPage::kFaults});
-    DescribeOption(&jitter, {.name = "jitter",
-                             .takes = "MS",
-                             .help = "Maximum random extra delay per message",
-                             .page = HelpPage::kFaults});
-    DescribeOption(&client_latency, {.name = "client-latency",
-                                     .takes = "MS",
-                                     .help = "Extra latency of client messages",
-                                     .page = HelpPage::kFaults});
-    DescribeOption(&loss, {.name = "p-loss",
-                           .takes = "P",
-                           .help = "Loss probability between nodes",
-                           .max = 1});
-    DescribeOption(&duplicate, {.name = "p-duplicate",
-                                .takes = "P",
-                                .help = "Duplication probability between nodes",
-                                .page = HelpPage::kFaults,
-                                .max = 1});
-    DescribeOption(&reorder, {.name = "reorder",
-                              .takes = "P",
-                              .help = "Chance of up to 1 s extra delay between nodes",
-                              .page = HelpPage::kFaults,
-                              .max = 1});
-  }
-};
-
-struct FaultOptions : NemesisOptions {
-  FaultOptions() {
-    DescribeOption(&faults, {.name = "nemesis",
-                             .takes = "FAULTS",
-                             .help = "Faults to inject: {}",
-                             .choices = NemesisChoices,
-                             .form = ListForm::kOneText});
-    DescribeOption(&interval, {.name = "nemesis-interval",
-                               .takes = "SECONDS",
-                               .help = "Mean time between fault changes (default: random, 50 ms to 5 s)",
-                               .page = HelpPage::kFaults});
-    DescribeOption(&targets, {.name = "fault-targets",
-                              .takes = "NAMES",
-                              .help = "any, leaders, minority or names: n3,n4",
-                              .page = HelpPage::kFaults,
-                              .form = ListForm::kOneText,
-                              .is_safe = true});
-    DescribeOption(&partition_kinds, {.name = "partition-kinds",
-                                      .takes = "A,B,C",
-                                      .help = "Partition kinds (Maelstrom's four and one-way)",
-                                      .page = HelpPage::kFaults,
-                                      .choices = PartitionKindChoices});
-    DescribeOption(&restart_files, {.name = "restart-files",
-                                    .takes = "NAME",
-                                    .help = "After a kill: kept, wiped or either",
-                                    .page = HelpPage::kFaults,
-                                    .choices = "either kept wiped"});
-    DescribeOption(&crash_at, {.name = "crash-at",
-                               .takes = "NAME",
-                               .help = "Crash between steps, or at a system call",
-                               .page = HelpPage::kFaults,
-                               .choices = "call step"});
-    DescribeOption(&disk_faults, {.name = "disk-faults",
-                                  .takes = "A,B,C",
-                                  .help = "Kinds of disk faults to inject (all)",
-                                  .page = HelpPage::kFaults,
-                                  .choices = DiskFaultChoices});
-    DescribeOption(&largest_jump, {.name = "largest-jump",
-                                   .takes = "SECONDS",
-                                   .help = "Limit for random clock jumps (ten years)",
-                                   .page = HelpPage::kFaults});
-  }
-};
-
-struct TransactionOptions : TxnLoad {
-  TransactionOptions() {
-    DescribeOption(&key_count, {.name = "key-count",
-                                .takes = "N",
-                                .help = "Active keys (default: 10, or 3 if uniform)",
-                                .page = HelpPage::kWorkloads,
-                                .min = 1,
-                                .max = 1'000'000});
-    DescribeOption(&key_dist, {.name = "key-dist",
-                               .takes = "NAME",
-                               .help = "Key distribution: exponential or uniform",
-                               .page = HelpPage::kWorkloads,
-                               .choices = "exponential uniform"});
-    DescribeOption(&key_dist_base, {.name = "key-dist-base",
-                                    .takes = "N",
-                                    .help = "Base of the exponential key distribution",
-                                    .page = HelpPage::kWorkloads,
-                                    .min = 2,
-                                    .max = kBillion});
-    DescribeOption(&max_length, {.name = "max-txn-length",
-                                 .takes = "N",
-                                 .help = "Maximum micro-operations per transaction",
-                                 .page = HelpPage::kWorkloads,
-                                 .min = 1,
-                                 .max = 10'000});
-    DescribeOption(&max_writes_per_key, {.name = "max-writes-per-key",
-                                         .takes = "N",
-                                         .help = "Writes per key before it is retired",
-                                         .page = HelpPage::kWorkloads,
-                                         .min = 1,
-                                         .max = kBillion});
-    DescribeOption(&writes_dist, {.name = "writes-dist",
-                                  .takes = "NAME",
-                                  .help = "Writes per key: constant or zipf",
-                                  .page = HelpPage::kWorkloads,
-                                  .choices = "constant zipf"});
-  }
-};
-
-// Options that workloads declare themselves (OwnOption).
-class OptionsOfWorkloads {
- public:
-  OptionsOfWorkloads();
-  std::map<std::string, std::string> ByName() const;
-
- private:
-  // In the order of OwnOptions(). An array, since the list of options points into it across assignments.
-  std::array<std::string, 16> values_;
-};
-
-struct ProgramOptions : Program {
-  ProgramOptions() {
-    DescribeOption(&bin, {.name = "bin",
-                          .takes = "PROGRAM",
-                          .help = "Node program: a path, or a name on PATH",
-                          .is_safe = true});
-    // What is typed is in run_options.h.
-    DescribeOption(&env, {.name = "env", .form = ListForm::kRepeated, .typed = false});
-  }
-};
-
-struct LimitOptions : NodeLimits {
-  LimitOptions() {
-    DescribeOption(&cpus, {.name = "cpus",
-                           .takes = "N",
-                           .help = "CPUs that each node sees, 1 to 64",
-                           .page = HelpPage::kLimits,
-                           .min = 1,
-                           .max = kMostCpus});
-    DescribeOption(&max_threads, {.name = "max-threads",
-                                  .takes = "N",
-                                  .help = "Maximum threads and processes per node",
-                                  .page = HelpPage::kLimits,
-                                  .min = 1,
-                                  .max = 1u << 22});  // process ids that Linux has
-    DescribeOption(&memory_bytes, {.name = "max-memory",
-                                   .takes = "MIB",
-                                   .help = "Writable memory per process; 0: no limit",
-                                   .page = HelpPage::kLimits,
-                                   .max = 1u << 24});
-    DescribeOption(&output_bytes, {.name = "max-output",
-                                   .takes = "MIB",
-                                   .help = "Limit on stdout and stderr per step",
-                                   .page = HelpPage::kLimits,
-                                   .min = 1,
-                                   .max = 1u << 20});
-    DescribeOption(&file_bytes, {.name = "max-files",
-                                 .takes = "MIB",
-                                 .help = "Disk space per node",
-                                 .page = HelpPage::kLimits,
-                                 .min = 1,
-                                 .max = 1u << 20});
-  }
-};
 
 // Where a RunConfig came from, and how searches have changed it since. It does not affect the run. It reveals the kind
 // of run, so only tools/resolve and the code for run.json may name it. tests/tidy checks that.
@@ -313,7 +126,8 @@ struct RunConfig {
                                                 .takes = "DATE",
                                                 .help = "UTC start date, or now (default: 2030-01-01)",
                                                 .page = HelpPage::kLimits,
-                                                .is_safe = true});
+                                                .is_safe = true,
+                                                .role = OptionRole::kCheck});
   std::string serve_as = Option(&serve_as, "root", {.name = "serve-as",
                                                     .takes = "NAME",
                                                     .help = "root, or user if the server rejects root",
@@ -325,25 +139,30 @@ struct RunConfig {
                                             .choices = "maelstrom"});
   Duration time_limit = Option(&time_limit, Seconds(60), {.name = "time-limit",
                                                           .takes = "SECONDS",
-                                                          .help = "Virtual time for operations and faults"});
+                                                          .help = "Virtual time for operations and faults",
+                                                          .can_vary = true});
   Ratio rate = Option(&rate, {5, 1}, {.name = "rate",
                                       .takes = "HZ",
                                       .help = "Total operations per second",
-                                      .max = 1'000'000});
+                                      .max = 1'000'000,
+                                      .can_vary = true});
   Duration rpc_timeout = Option(&rpc_timeout, Duration(),
                                 {.name = "rpc-timeout",
                                  .takes = "SECONDS",
-                                 .help = "Client timeout; 0: the workload's default"});
+                                 .help = "Client timeout; 0: the workload's default",
+                                 .role = OptionRole::kCheck});
   Duration init_timeout = Option(&init_timeout, Seconds(10),
                                  {.name = "init-timeout",
                                   .takes = "SECONDS",
                                   .help = "Timeout for a node's reply to init",
-                                  .page = HelpPage::kLimits});
+                                  .page = HelpPage::kLimits,
+                                  .role = OptionRole::kCheck});
   std::optional<Duration> setup_timeout =
       Option(&setup_timeout, {}, {.name = "setup-timeout",
                                   .takes = "SECONDS",
                                   .help = "Timeout for setup-complete (default: 10 or 300)",
-                                  .page = HelpPage::kLimits});
+                                  .page = HelpPage::kLimits,
+                                  .role = OptionRole::kCheck});
   OptionsOfWorkloads of_workloads;
   TransactionOptions txn;
   std::vector<std::string> consistency_models =
@@ -351,24 +170,28 @@ struct RunConfig {
                                                             .takes = "A,B",
                                                             .help = "Models that transactions must satisfy",
                                                             .page = HelpPage::kWorkloads,
-                                                            .choices = ConsistencyModelChoices});
+                                                            .choices = ConsistencyModelChoices,
+                                                            .role = OptionRole::kCheck});
   std::string lock_promise = Option(&lock_promise, "exclusion", {.name = "lock-promise",
                                                                  .takes = "NAME",
                                                                  .help = "exclusion, or fencing: leases may expire",
                                                                  .page = HelpPage::kWorkloads,
-                                                                 .choices = "exclusion fencing"});
+                                                                 .choices = "exclusion fencing",
+                                                                 .role = OptionRole::kCheck});
   std::string queue_order = Option(&queue_order, "fifo", {.name = "queue-order",
                                                           .takes = "NAME",
                                                           .help = "Order that a queue guarantees: fifo or any",
                                                           .page = HelpPage::kWorkloads,
-                                                          .choices = "fifo any"});
+                                                          .choices = "fifo any",
+                                                          .role = OptionRole::kCheck});
   // "", "total", or a fraction as it was written.
   std::string availability = Option(&availability, "",
                                     {.name = "availability",
                                      .takes = "FRACTION",
                                      .help = "Share of operations that must succeed, or total",
                                      .check = CheckAvailabilityText,
-                                     .is_safe = true});
+                                     .is_safe = true,
+                                     .role = OptionRole::kCheck});
 
   NetworkOptions network;
   uint64_t seq_kv_staleness = Option(&seq_kv_staleness, 32,
@@ -377,13 +200,15 @@ struct RunConfig {
                                       .help = "Recent states that seq-kv may read from",
                                       .page = HelpPage::kFaults,
                                       .min = 1,
-                                      .max = kBillion});
+                                      .max = kBillion,
+                                      .can_vary = true});
   uint64_t lww_kv_replicas = Option(&lww_kv_replicas, 2, {.name = "lww-kv-replicas",
                                                           .takes = "N",
                                                           .help = "Number of lww-kv replicas",
                                                           .page = HelpPage::kFaults,
                                                           .min = 1,
-                                                          .max = 1000});
+                                                          .max = 1000,
+                                                          .can_vary = true});
   FaultOptions nemesis;
   std::string nemesis_schedule = Option(&nemesis_schedule, kTimetable,
                                         {.name = "nemesis-schedule",
@@ -396,23 +221,27 @@ struct RunConfig {
              {.name = "longest-outage",
               .takes = "SECONDS",
               .help = "Limit for one long outage, which extends the run (default: 3600; none if you set --time-limit)",
-              .page = HelpPage::kFaults});
+              .page = HelpPage::kFaults,
+              .role = OptionRole::kFault});
   std::optional<Duration> converge_within =
       Option(&converge_within, {},
              {.name = "converge-within",
               .takes = "SECONDS",
               .help = "Wait before final reads (default: 10 to 130)",
-              .page = HelpPage::kFaults});
+              .page = HelpPage::kFaults,
+              .role = OptionRole::kCheck});
   std::string start_crash = Option(&start_crash, "",
                                    {.name = "start-crash",
                                     .takes = "KIND:NODE:N",
                                     .help = "Crash a server before file change N of its first start, or none",
                                     .page = HelpPage::kSweeps,
-                                    .is_safe = true});
+                                    .is_safe = true,
+                                    .role = OptionRole::kFault});
   Duration recover_within = Option(&recover_within, Seconds(300), {.name = "recover-within",
                                                                    .takes = "SECONDS",
                                                                    .help = "Limit for recovery; 0: no check",
-                                                                   .page = HelpPage::kFaults});
+                                                                   .page = HelpPage::kFaults,
+                                                                   .role = OptionRole::kCheck});
   bool fails_fast = Option(&fails_fast, false, {.name = "fail-fast",
                                                 .help = "End the run soon after its first failure",
                                                 .page = HelpPage::kLimits});
@@ -421,16 +250,19 @@ struct RunConfig {
                                                           .help = "Start the cluster once for every N seeds",
                                                           .page = HelpPage::kLimits,
                                                           .min = 1,
-                                                          .max = 1000});
+                                                          .max = 1000,
+                                                          .role = OptionRole::kFault});
   std::optional<uint64_t> start_seed;  // replaces that of StartSeedOf, in runs of a search; not stored
   bool repeats_client = Option(&repeats_client, false, {.name = "repeat-client",
                                                         .help = "Run --client before, during and after faults",
-                                                        .page = HelpPage::kFaults});
+                                                        .page = HelpPage::kFaults,
+                                                        .role = OptionRole::kFault});
   std::string disk = Option(&disk, "ext4", {.name = "disk",
                                             .takes = "NAME",
                                             .help = "Power-loss model: ext4, ordered or posix",
                                             .page = HelpPage::kFaults,
-                                            .choices = "ext4 ordered posix"});
+                                            .choices = "ext4 ordered posix",
+                                            .role = OptionRole::kCheck});
   std::vector<Fault> faults;  // what the nemesis does: those of ScheduleFaults, or fewer
   // As in SimulationConfig, in pairs. In a finished run, time_limit includes these slow periods.
   std::vector<Duration> pace_changes;
@@ -443,7 +275,9 @@ struct RunConfig {
                                  {.name = "service-time",
                                   .takes = "MS",
                                   .help = "Processing time per input line",
-                                  .page = HelpPage::kFaults});
+                                  .page = HelpPage::kFaults,
+                                  .can_vary = true,
+                                  .affects_start = true});
   Duration start_gap = Option(&start_gap, Milliseconds(2),
                               {.name = "start-gap",
                                .takes = "MS",
@@ -454,7 +288,8 @@ struct RunConfig {
                                         .takes = "NAME",
                                         .help = "fifo, brief, late, random or pct",
                                         .page = HelpPage::kFaults,
-                                        .choices = "brief fifo late pct random"});
+                                        .choices = "brief fifo late pct random",
+                                        .affects_start = true});
   Duration late = Option(&late, kUsualLate,
                          {.name = "late",
                           .takes = "MS",
@@ -480,27 +315,32 @@ struct RunConfig {
                                   .help = "End as unknown after this many messages",
                                   .page = HelpPage::kLimits,
                                   .min = 1,
-                                  .max = 1000 * kBillion});
+                                  .max = 1000 * kBillion,
+                                  .role = OptionRole::kCheck});
   Duration step_wall_limit = Option(&step_wall_limit, Seconds(10),
                                     {.name = "step-wall-limit",
                                      .takes = "SECONDS",
                                      .help = "Real-time limit on one step of a node",
-                                     .page = HelpPage::kLimits});
+                                     .page = HelpPage::kLimits,
+                                     .role = OptionRole::kCheck});
   LimitOptions limits;
   std::string cpu = Option(&cpu, kVirtualCpu, {.name = "cpu",
                                                .takes = "NAME",
                                                .help = kCpuHelp,
                                                .page = HelpPage::kLimits,
-                                               .choices = "native virtual"});
+                                               .choices = "native virtual",
+                                               .role = OptionRole::kCheck});
   bool allow_network = Option(&allow_network, false, {.name = "allow-network",
                                                       .help = "Allow real network access (nondeterministic)",
-                                                      .page = HelpPage::kLimits});
+                                                      .page = HelpPage::kLimits,
+                                                      .role = OptionRole::kCheck});
   uint64_t max_line_bytes = Option(&max_line_bytes, 16u << 20, {.name = "max-line",
                                                                 .takes = "MIB",
                                                                 .help = "Longest line that a node may print",
                                                                 .page = HelpPage::kLimits,
                                                                 .min = 1,
-                                                                .max = 1u << 20});
+                                                                .max = 1u << 20,
+                                                                .role = OptionRole::kCheck});
   std::vector<Decision> overrides;
   std::optional<Script> script;  // the saved operations; the main phase ends at time_limit
   CandidateSettings candidate;   // not stored

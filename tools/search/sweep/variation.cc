@@ -12,19 +12,13 @@
 #include "sim/faults/some_nodes.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
+#include "tools/resolve/run_options.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/standard_faults.h"
 #include "tools/run/start_crash.h"
 
 namespace gyre {
 namespace {
-
-// Options with a number that a run may be varied by. Alphabetical.
-constexpr const char* kVaried[] = {"client-latency",   "concurrency",     "jitter",           "key-count",
-                                   "latency",          "lww-kv-replicas", "max-txn-length",   "max-writes-per-key",
-                                   "node-count",       "nemesis-interval", "p-duplicate",     "p-loss",
-                                   "rate",             "reorder",         "seq-kv-staleness", "service-time",
-                                   "time-limit"};
 
 // What a sweep draws. Which bugs show depends more on these than on any cleverness in the choice of seeds.
 struct UsualChoice {
@@ -127,13 +121,17 @@ size_t IndexOfChoice(const OptionChoice& choice, DrawSeeds seeds) {
 }  // namespace
 
 absl::StatusOr<std::vector<OptionRange>> ParseRanges(const std::vector<std::string>& texts) {
+  std::vector<std::string> names;
+  for (const OptionEntry& entry : EntriesOf<RunOptions>()) {
+    if (entry.spec.can_vary) names.emplace_back(entry.spec.name);
+  }
   std::vector<OptionRange> ranges;
   for (const std::string& part : texts) {
     const std::pair<std::string, std::string> sides = absl::StrSplit(part, absl::MaxSplits('=', 1));
     const std::pair<std::string, std::string> ends = absl::StrSplit(sides.second, absl::MaxSplits("..", 1));
-    if (std::find(std::begin(kVaried), std::end(kVaried), sides.first) == std::end(kVaried)) {
+    if (std::ranges::count(names, sides.first) == 0) {
       return absl::InvalidArgumentError(
-          Concat("'", EscapeForTerminal(sides.first), "' is not one of ", absl::StrJoin(kVaried, ", ")));
+          Concat("'", EscapeForTerminal(sides.first), "' is not one of ", absl::StrJoin(names, ", ")));
     }
     OptionRange range;
     range.name = sides.first;
@@ -155,10 +153,8 @@ absl::StatusOr<std::vector<OptionRange>> ParseRanges(const std::vector<std::stri
 absl::Status CheckRange(const std::string& text) { return ParseRanges({text}).status(); }
 
 uint64_t DrawSeeds::For(std::string_view option) const {
-  constexpr std::string_view kOfStart[] = {
-      "client-latency", "jitter",          "latency",    "latency-dist", "nemesis disk",
-      "nemesis power",  "nemesis replace", "node-count", "service-time", "thread-schedule"};
-  return std::ranges::count(kOfStart, option) > 0 ? start : own;
+  const OptionSpec* const spec = FindOption(EntriesOf<RunOptions>(), option);
+  return spec != nullptr && spec->affects_start ? start : own;
 }
 
 std::vector<std::string> VaryWords(const std::vector<OptionRange>& ranges, DrawSeeds seeds) {
@@ -218,9 +214,10 @@ std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, D
 }
 
 void TurnOffSome(DrawSeeds seeds, RunConfig* config) {
-  const auto off = [&](std::string_view what) {
-    return Draw(seeds.For(what), "swarm", Key(what).hash()).Below(2) == 0;
+  const auto is_off = [](uint64_t seed, std::string_view what) {
+    return Draw(seed, "swarm", Key(what).hash()).Below(2) == 0;
   };
+  const auto off = [&](std::string_view option) { return is_off(seeds.For(option), option); };
   if (off("client-latency")) config->network.client_latency = Duration();
   if (off("concurrency")) config->concurrency = static_cast<uint32_t>(ServerNames(config->nodes).size());
   if (off("latency")) config->network.latency = Duration();
@@ -230,7 +227,12 @@ void TurnOffSome(DrawSeeds seeds, RunConfig* config) {
   if (off("reorder")) config->network.reorder = Ratio();
   if (off("start-crash")) config->start_crash.clear();
   if (off("thread-schedule")) config->thread_schedule = "fifo";
-  std::erase_if(config->nemesis.faults, [&](const std::string& fault) { return off(Concat("nemesis ", fault)); });
+  std::erase_if(config->nemesis.faults, [&](const std::string& fault) {
+    // These faults need a disk or an address that the start has prepared.
+    const bool affects_start =
+        fault == nemesis_name::kDisk || fault == nemesis_name::kPower || fault == nemesis_name::kReplace;
+    return is_off(affects_start ? seeds.start : seeds.own, Concat("nemesis ", fault));
+  });
 }
 
 }  // namespace gyre

@@ -11,9 +11,6 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
-#include "tools/cli/report_runs.h"
-#include "tools/cli/stored_run.h"
-#include "tools/cli/why_late.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
@@ -27,6 +24,9 @@
 #include "tools/store/recorded.h"
 #include "tools/store/seed_file.h"
 #include "tools/store/store.h"
+#include "tools/workflow/report_runs.h"
+#include "tools/workflow/stored_run.h"
+#include "tools/workflow/why_late.h"
 
 namespace gyre {
 namespace {

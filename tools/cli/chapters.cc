@@ -3,7 +3,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
-#include "tools/cli/text_files.h"
+#include "tools/base/text_files.h"
 
 namespace gyre {
 namespace {

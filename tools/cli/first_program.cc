@@ -13,8 +13,8 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/text_files.h"
 #include "tools/base/wrap.h"
-#include "tools/cli/text_files.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -192,13 +192,6 @@ class ProgramWriter {
 };
 
 }  // namespace
-
-std::string_view TextOf(std::string_view name) {
-  for (const TextFile& file : TextFiles()) {
-    if (file.name == name) return file.text;
-  }
-  CHECK_THAT(false, std::string(name));
-}
 
 std::vector<std::string> ProgramLanguages() {
   std::vector<std::string> languages;

@@ -13,7 +13,7 @@
 #include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/json.h"
-#include "tools/cli/text_files.h"
+#include "tools/base/text_files.h"
 #include "tools/containers/compose/compose_file.h"
 #include "tools/containers/compose/project_files.h"
 #include "tools/containers/compose/relations.h"

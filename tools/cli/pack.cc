@@ -13,8 +13,6 @@
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
-#include "tools/cli/needed_inputs.h"
-#include "tools/cli/stored_run.h"
 #include "tools/explain/story/experiments.h"
 #include "tools/pack/open_pack.h"
 #include "tools/pack/overlay.h"
@@ -26,6 +24,8 @@
 #include "tools/store/recorded.h"
 #include "tools/store/store.h"
 #include "tools/trace/stacks_file.h"
+#include "tools/workflow/needed_inputs.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 namespace {

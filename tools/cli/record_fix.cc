@@ -11,10 +11,10 @@
 #include "tools/cli/command.h"
 #include "tools/cli/replay_search.h"
 #include "tools/cli/saved_test.h"
-#include "tools/cli/stored_run.h"
 #include "tools/explain/digest_comparison.h"
 #include "tools/explain/variant_text.h"
 #include "tools/run/cores.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 namespace {

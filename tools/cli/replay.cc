@@ -17,7 +17,6 @@
 #include "tools/cli/replay_search.h"
 #include "tools/cli/replay_seeds.h"
 #include "tools/cli/saved_test.h"
-#include "tools/cli/stored_run.h"
 #include "tools/explain/digest_comparison.h"
 #include "tools/explain/results.h"
 #include "tools/explain/variant_text.h"
@@ -32,6 +31,7 @@
 #include "tools/store/seed_directory.h"
 #include "tools/store/store.h"
 #include "tools/trace/pcap.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 namespace {

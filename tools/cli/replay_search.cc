@@ -10,10 +10,10 @@
 #include "tools/base/plural.h"
 #include "tools/base/progress.h"
 #include "tools/cli/saved_test.h"
-#include "tools/cli/stored_run.h"
 #include "tools/explain/describe.h"
 #include "tools/run/cores.h"
 #include "tools/store/store.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 namespace {

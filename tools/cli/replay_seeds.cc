@@ -14,13 +14,13 @@
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/replay_search.h"
-#include "tools/cli/stored_run.h"
 #include "tools/explain/command_hints.h"
 #include "tools/explain/digest_comparison.h"
 #include "tools/explain/variant_text.h"
 #include "tools/run/worker_pool.h"
 #include "tools/store/seed_directory.h"
 #include "tools/store/seed_file.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 namespace {

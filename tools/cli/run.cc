@@ -1,7 +1,6 @@
 // `gyre run`: a user's command under one seed after another, until it fails.
 #include "tools/run/run.h"
 #include "tools/base/plural.h"
-#include "tools/cli/suite_failures.h"
 
 #include <unistd.h>
 
@@ -18,8 +17,6 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
-#include "tools/cli/coverage_file.h"
-#include "tools/cli/stored_run.h"
 #include "tools/explain/command_hints.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/results.h"
@@ -34,6 +31,9 @@
 #include "tools/search/listing_run.h"
 #include "tools/search/pauses.h"
 #include "tools/store/store.h"
+#include "tools/workflow/coverage_file.h"
+#include "tools/workflow/stored_run.h"
+#include "tools/workflow/suite_failures.h"
 
 namespace gyre {
 namespace {

@@ -13,14 +13,14 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
-#include "tools/cli/needed_inputs.h"
 #include "tools/cli/record_fix.h"
-#include "tools/cli/scenario.h"
-#include "tools/cli/shareable_seed.h"
 #include "tools/explain/variant_text.h"
 #include "tools/store/seed_directory.h"
 #include "tools/store/seed_file.h"
 #include "tools/store/store.h"
+#include "tools/workflow/needed_inputs.h"
+#include "tools/workflow/scenario.h"
+#include "tools/workflow/shareable_seed.h"
 
 namespace gyre {
 namespace {

@@ -23,10 +23,7 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
-#include "tools/cli/coverage_file.h"
-#include "tools/cli/stored_run.h"
 #include "tools/cli/sweep_steps.h"
-#include "tools/cli/sweep_subject.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/hints.h"
 #include "tools/explain/results.h"
@@ -48,6 +45,9 @@
 #include "tools/search/sweep/varied_runs.h"
 #include "tools/store/store.h"
 #include "tools/trace/recorder.h"
+#include "tools/workflow/coverage_file.h"
+#include "tools/workflow/stored_run.h"
+#include "tools/workflow/sweep_subject.h"
 
 namespace gyre {
 namespace {

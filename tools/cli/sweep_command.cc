@@ -8,8 +8,8 @@
 #include "tools/cli/command.h"
 #include "tools/cli/named_tests.h"
 #include "tools/cli/sweep.h"
-#include "tools/cli/sweep_engine.h"
 #include "tools/cli/sweep_queries.h"
+#include "tools/workflow/sweep_engine.h"
 
 namespace gyre {
 namespace {

@@ -14,15 +14,15 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
-#include "tools/cli/coverage_file.h"
 #include "tools/cli/named_tests.h"
 #include "tools/cli/saved_test.h"
 #include "tools/cli/shrink.h"
-#include "tools/cli/sweep_engine.h"
 #include "tools/explain/sweep_exercise.h"
 #include "tools/resolve/stack.h"
 #include "tools/search/sweep/shared_starts.h"
 #include "tools/store/run_record.h"
+#include "tools/workflow/coverage_file.h"
+#include "tools/workflow/sweep_engine.h"
 
 namespace gyre {
 namespace {

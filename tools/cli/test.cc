@@ -13,7 +13,6 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/named_tests.h"
-#include "tools/cli/stored_run.h"
 #include "tools/explain/hints.h"
 #include "tools/explain/results.h"
 #include "tools/explain/sweep_report.h"
@@ -24,6 +23,7 @@
 #include "tools/search/sweep/varied_runs.h"
 #include "tools/store/store.h"
 #include "tools/web/plot/plots.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 namespace {

@@ -13,7 +13,6 @@
 #include "sim/base/text_file.h"
 #include "tools/base/interrupt.h"
 #include "tools/cli/command.h"
-#include "tools/cli/stored_run.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
@@ -26,6 +25,7 @@
 #include "tools/search/zoo_table.h"
 #include "tools/store/run_record.h"
 #include "tools/store/seed_file.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 namespace {

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "tools/cli/why_late.h"
 #include "tools/explain/suite_report.h"
 #include "tools/search/failure_sorter.h"
+#include "tools/workflow/why_late.h"
 
 namespace gyre {
 

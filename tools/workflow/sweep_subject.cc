@@ -1,4 +1,4 @@
-#include "tools/cli/sweep_subject.h"
+#include "tools/workflow/sweep_subject.h"
 
 #include <utility>
 

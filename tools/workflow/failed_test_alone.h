@@ -2,7 +2,7 @@
 #pragma once
 
 #include "absl/status/statusor.h"
-#include "tools/cli/why_late.h"
+#include "tools/workflow/why_late.h"
 
 namespace gyre {
 

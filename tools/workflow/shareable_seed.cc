@@ -1,6 +1,6 @@
 // A pack has a root directory in which private files can be blank. A seed file has none, so it quotes no output of a
 // run that has read such a file.
-#include "tools/cli/shareable_seed.h"
+#include "tools/workflow/shareable_seed.h"
 
 #include <algorithm>
 #include <set>
@@ -8,12 +8,12 @@
 
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
-#include "tools/cli/needed_inputs.h"
-#include "tools/cli/text_files.h"
+#include "tools/base/text_files.h"
 #include "tools/pack/pack_contents.h"
 #include "tools/resolve/provenance.h"
 #include "tools/run/script_json.h"
 #include "tools/store/seed_inputs.h"
+#include "tools/workflow/needed_inputs.h"
 
 namespace gyre {
 namespace {

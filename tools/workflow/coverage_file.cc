@@ -1,4 +1,4 @@
-#include "tools/cli/coverage_file.h"
+#include "tools/workflow/coverage_file.h"
 
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-#include "tools/cli/report_runs.h"
+#include "tools/workflow/report_runs.h"
 
 #include <algorithm>
 #include <memory>
@@ -8,13 +8,13 @@
 #include "sim/faults/crash_point.h"
 #include "tools/base/console.h"
 #include "tools/base/interrupt.h"
-#include "tools/cli/stored_run.h"
 #include "tools/explain/story/passing_runs.h"
 #include "tools/explain/told_run.h"
 #include "tools/search/changes.h"
 #include "tools/search/fault_window.h"
 #include "tools/store/store.h"
 #include "tools/trace/stacks_file.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 namespace {

@@ -2,7 +2,7 @@
 // them. The failed test alone is cheaper to run, and usually fails with a single pause. But the failure may need the
 // other tests, so the whole command comes first if it has few pauses, and gets the time that the test alone does not
 // use.
-#include "tools/cli/failed_test_alone.h"
+#include "tools/workflow/failed_test_alone.h"
 
 #include <algorithm>
 #include <chrono>

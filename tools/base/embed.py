@@ -8,7 +8,7 @@ import sys
 def main():
     output, paths = sys.argv[1], sys.argv[2:]
     with open(output, "w", encoding="utf-8") as source:
-        source.write('#include "tools/cli/text_files.h"\n\nnamespace gyre {\nnamespace {\n'
+        source.write('#include "tools/base/text_files.h"\n\nnamespace gyre {\nnamespace {\n'
                      "constexpr TextFile kFiles[] = {\n")
         for path in paths:
             name = "/".join(os.path.abspath(path).split(os.sep)[-2:])

@@ -1,4 +1,4 @@
-#include "tools/cli/scenario.h"
+#include "tools/workflow/scenario.h"
 
 #include <algorithm>
 #include <chrono>
@@ -11,12 +11,12 @@
 #include "tools/base/interrupt.h"
 #include "tools/base/plural.h"
 #include "tools/base/progress.h"
-#include "tools/cli/stored_run.h"
 #include "tools/run/cores.h"
 #include "tools/run/run_script.h"
 #include "tools/search/changes.h"
 #include "tools/variants/calibration.h"
 #include "tools/variants/cues.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/cli/stored_run.h"
+#include "tools/workflow/stored_run.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "tools/cli/why_late.h"
+#include "tools/workflow/why_late.h"
 
 #include <algorithm>
 
@@ -8,7 +8,6 @@
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
-#include "tools/cli/stored_run.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/pause_story.h"
@@ -18,6 +17,7 @@
 #include "tools/search/pauses.h"
 #include "tools/store/store.h"
 #include "tools/trace/service_call.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/cli/needed_inputs.h"
+#include "tools/workflow/needed_inputs.h"
 
 #include <algorithm>
 #include <chrono>

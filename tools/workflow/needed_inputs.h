@@ -9,8 +9,8 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "tools/base/console.h"
-#include "tools/cli/stored_run.h"
 #include "tools/store/private_variables.h"
+#include "tools/workflow/stored_run.h"
 
 namespace gyre {
 

@@ -1,4 +1,4 @@
-#include "tools/cli/sweep_engine.h"
+#include "tools/workflow/sweep_engine.h"
 
 #include <unistd.h>
 

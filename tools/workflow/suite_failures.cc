@@ -1,4 +1,4 @@
-#include "tools/cli/suite_failures.h"
+#include "tools/workflow/suite_failures.h"
 
 #include <algorithm>
 #include <chrono>
@@ -10,9 +10,9 @@
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
-#include "tools/cli/failed_test_alone.h"
 #include "tools/explain/story/pause_story.h"
 #include "tools/store/store.h"
+#include "tools/workflow/failed_test_alone.h"
 
 namespace gyre {
 

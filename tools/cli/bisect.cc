@@ -11,6 +11,7 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
+#include "tools/cli/pause_report.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
@@ -26,7 +27,6 @@
 #include "tools/store/store.h"
 #include "tools/workflow/report_runs.h"
 #include "tools/workflow/stored_run.h"
-#include "tools/workflow/why_late.h"
 
 namespace gyre {
 namespace {
@@ -110,11 +110,11 @@ class BisectRun {
     const bool may_pause = config.thread_schedule == kLateSchedule || config.thread_schedule == kBriefSchedule;
     if (!may_pause || std::exchange(has_tried_pauses_, true)) return std::nullopt;
     const std::string& store = line_.options.place.store;
-    const absl::StatusOr<Cause> cause = TellWhyLate(config, {line_.options.search, store}, console_);
-    if (absl::IsNotFound(cause.status())) return std::nullopt;
-    if (!cause.ok()) return Refuse(cause.status());
-    failing_run_ = BehindLink(LatestIn(store));
-    PrintEnd(*cause);
+    const absl::StatusOr<StoredCause> found = FindPauseCause(config, {line_.options.search, store}, console_);
+    if (absl::IsNotFound(found.status())) return std::nullopt;
+    if (const absl::Status status = PrintPauseCause(found, store, console_); !status.ok()) return Refuse(status);
+    failing_run_ = *found->run;
+    PrintEnd(found->cause);
     return ExitStatus::kValid;
   }
 
@@ -272,15 +272,10 @@ class BisectRun {
   // The error is "aborted" if the result is not the expected one.
   absl::StatusOr<std::string> Store(const RunConfig& config,
                                     absl::FunctionRef<bool(const RunSummary&)> is_expected) const {
-    absl::StatusOr<StoreEntry> entry = StoreEntry::Create(line_.options.place.store, config.workload);
-    if (!entry.ok()) return entry.status();
-    StoredRunOptions options;
-    options.surroundings.directory = entry->path();
-    const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
-    if (!run.ok()) return run.status();
-    if (!run->files.ok()) return run->files;
-    if (!is_expected(run->record.result)) return absl::AbortedError("");
-    return entry->Commit(config.seed);
+    const auto check = [&](const std::string&, const StoredRun& run) {
+      return is_expected(run.record.result) ? absl::OkStatus() : absl::AbortedError("");
+    };
+    return DirectoryOf(RunAndStore(config, {line_.options.place.store, false, check}));
   }
 
   const CommandLine<BisectOptions>& line_;

@@ -9,6 +9,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/spelling.h"
+#include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
 #include "tools/pack/open_pack.h"
 #include "tools/run/version.h"
@@ -166,6 +167,12 @@ ExitStatus RunCommand(const Words& words, const Console& console) {
 ExitStatus Refuse(const absl::Status& why, const Console& console) {
   console.Complain(why);
   return ExitStatus::kUsage;
+}
+
+ExitStatus Fail(const absl::Status& why, const Console& console) {
+  if (!why.message().empty()) console.Complain(why);
+  if (Interrupted()) return StatusOfInterrupt();
+  return absl::IsAborted(why) ? ExitStatus::kNotReproduced : ExitStatus::kUsage;
 }
 
 }  // namespace gyre

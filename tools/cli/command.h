@@ -104,5 +104,7 @@ ExitStatus RunCommand(const Words& words, const Console& console);
 
 // The error on the console; the status of a command that ends by it.
 ExitStatus Refuse(const absl::Status& why, const Console& console);
+// The same for an error of tools/workflow. "Aborted" means that a failure did not repeat. Ctrl-C may have no message.
+ExitStatus Fail(const absl::Status& why, const Console& console);
 
 }  // namespace gyre

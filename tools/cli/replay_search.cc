@@ -31,6 +31,10 @@ bool IsSavedBeside(const std::string& path, const FoundBy& test, const RunSummar
   });
 }
 
+absl::Status DiscardIfInterrupted(const std::string& /*directory*/, const StoredRun& /*run*/) {
+  return Interrupted() ? absl::CancelledError("Interrupted.") : absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay& stack) {
@@ -65,14 +69,11 @@ ReplayVerdict JudgeInCheckout(const std::string& place, const Recorded& recorded
 }
 
 std::string StoreVariant(const RunConfig& config) {
-  absl::StatusOr<StoreEntry> entry = StoreEntry::Create(DefaultStore(), config.workload);
-  if (!entry.ok()) return "";
   StoredRunOptions options;
-  options.surroundings.directory = entry->path();
   options.surroundings.interrupted = InterruptFlag();
-  const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+  const absl::StatusOr<StoredRun> run = RunAndStore(config, {DefaultStore(), false, DiscardIfInterrupted}, options);
   Unpin();
-  return run.ok() && run->files.ok() && !Interrupted() ? entry->Commit(config.seed).value_or("") : "";
+  return DirectoryOf(run).value_or("");
 }
 
 }  // namespace gyre

@@ -1,6 +1,7 @@
 // `gyre run`: a user's command under one seed after another, until it fails.
 #include "tools/run/run.h"
 #include "tools/base/plural.h"
+#include "tools/cli/pause_report.h"
 
 #include <unistd.h>
 
@@ -172,25 +173,18 @@ class CommandRuns {
 
   // Runs the command in this process, prints its output, and stores the run.
   absl::StatusOr<StoredRun> Show(const RunConfig& config, bool is_live) {
-    absl::StatusOr<StoreEntry> entry = StoreEntry::Create(options_.place.store, config.workload);
-    if (!entry.ok()) return entry.status();
     CommandOutput output(console_, is_live);
     StoredRunOptions options;
     options.doublecheck = options_.doublecheck;
-    options.surroundings.directory = entry->path();
     options.surroundings.command = ShellCommand(config);
     options.surroundings.interrupted = InterruptFlag();
     options.surroundings.line_report = &lines_;
     options.surroundings.logged = [&](size_t node, Instant, std::string_view bytes) {
       if (node == 0) output.Add(bytes);  // the other nodes are containers
     };
-    absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+    absl::StatusOr<StoredRun> run = RunAndStore(config, {options_.place.store, true}, options);
     output.Finish();
-    if (!run.ok()) return run;
-    const absl::StatusOr<std::string> path = run->files.ok() ? entry->Commit(config.seed) : run->files;
-    const absl::Status stored = path.ok() ? PointLatest(options_.place.store, *path) : path.status();
-    if (!stored.ok()) console_.Complain(stored);
-    run->record.result.store = path.value_or("");
+    if (run.ok() && !run->files.ok()) console_.Complain(run->files);
     return run;
   }
 
@@ -235,10 +229,10 @@ class CommandRuns {
     const ExitStatus status = skips_all ? ExitStatus::kUnknown : run->status;
     Count(run->record.result, status);
     if (run->result.valid != Validity::kInvalid) return status;
-    const std::string& store = options_.place.store;
+    const std::string& stored = run->record.result.store;
+    const std::string why = Concat(" Why:  ", ProgramName(), " bisect", RunArgument(options_.place.store, stored));
     console_.Print(HintForCommand(config_, run->result));
-    console_.Print(Concat("Seed ", seed, " fails. Why:  ", ProgramName(), " bisect",
-                          store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(store))), "\n"));
+    console_.Print(Concat("Seed ", seed, " fails.", stored.empty() ? "" : why, "\n"));
     return run->status;
   }
 
@@ -400,9 +394,9 @@ class CommandRuns {
       console_.Print(EscapeForTerminal(Concat(failure.entry->gate.test, ": ", failure.entry->message)) + "\n");
     }
     std::fflush(console_.out);
-    const absl::StatusOr<Cause> cause =
-        TellWhyLate(config, ExplainFailure(config_, failure, request_, console_), request_, console_);
-    if (!cause.ok()) console_.Complain(cause.status());
+    const absl::Status printed =
+        PrintPauseCause(ExplainFailure(config_, failure, request_, console_), request_.store, console_);
+    if (!printed.ok()) console_.Complain(printed);
     if (again->record.result.valid == Validity::kInvalid) failure.entry->first = again->record.result;
     if (failure.entry->kind == FailureClass::kAlways) {
       const std::string hint = HintForCommand(config_, again->result);
@@ -415,7 +409,7 @@ class CommandRuns {
   const RunCommandOptions& options_;
   const Console& console_;
   const Clock::time_point start_ = Clock::now();
-  const WhyLateRequest request_{options_.search, options_.place.store};
+  const PauseCauseRequest request_{options_.search, options_.place.store};
   PauseAimer aimer_{config_};
   const bool may_share_;  // seeds may continue from a snapshot
   bool has_shared_ = false;

@@ -5,22 +5,16 @@
 #include "tools/base/interrupt.h"
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
-#include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/shrink.h"
-#include "tools/explain/describe.h"
+#include "tools/cli/pause_report.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/markdown.h"
 #include "tools/explain/sweep_exercise.h"
 #include "tools/explain/told_run.h"
-#include "tools/run/run_files.h"
 #include "tools/search/pauses.h"
-#include "tools/search/shrinker.h"
 #include "tools/store/recorded.h"
 #include "tools/store/store.h"
-#include "tools/workflow/report_runs.h"
-#include "tools/workflow/stored_run.h"
-#include "tools/workflow/why_late.h"
 
 namespace gyre {
 namespace {
@@ -83,172 +77,77 @@ Json TalliesToJson(const std::vector<PassTally>& tallies) {
   return all;
 }
 
-class ShrinkRun {
- public:
-  ShrinkRun(const CommandLine<ShrinkOptions>& line, const Console& console, ShrinkStep step = {})
-      : line_(line), console_(console), step_(std::move(step)) {}
-
-  ExitStatus RunAll() {
-    const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
-    if (!recorded.ok()) return Refuse(recorded.status());
-    has_failed_ = recorded->record.result.valid == Validity::kInvalid;
-    if (absl::Status status = CanStore(recorded->record.config.workload); !status.ok()) return Refuse(status);
-    const absl::StatusOr<RunConfig> config = WithSecrets(recorded->record.config);
-    if (!config.ok()) return Refuse(config.status());
-    if (HasNode(*config, &NodeTraits::is_standalone)) {
-      const absl::Status told =
-          TellWhyLate(*config, {line_.options.search, line_.options.place.store}, console_).status();
-      if (told.ok()) PrintJson(BehindLink(LatestIn(line_.options.place.store)), nullptr);
-      return told.ok() ? ExitStatus::kInvalid : Refuse(told);
-    }
-    // Under other rules a run need not fail as it did: the search is for today's failure.
-    const bool same_rules = recorded->record.rules == kRules;
-    if (!same_rules) console_.Print(Concat(kOtherRules, ", so it may behave differently now.\n"));
-    const auto start = Trials::Clock::now();
-    Trials trials(line_.options.search);
-    trials.describe = Describe;
-    if (uses_snapshots_) trials.ShareStarts(recorded->record.result);
-    Shrinker shrinker(*config, &trials);
-    shrinker.keeps_subject = step_.keeps_subject;
-    trials.progress = [&] {
-      const RunSize& size = shrinker.size();
-      progress_.ShowOrLog(size.nodes > 0 ? Concat("Shrinking: ", ToString(size), "; ", Counted(trials.runs(), "run"))
-                                         : "Repeating the run");
-    };
-    const absl::Status status = shrinker.Begin(same_rules ? &recorded->record.result : nullptr);
-    progress_.Clear();
-    if (!is_step() || !console_.terminal) console_.Print(Concat("Shrinking ", ShellWord(line_.positional[0]), "\n"));
-    if (status.ok()) shrinker.Shrink();
-    progress_.Clear();
-    if (absl::IsAborted(status)) {
-      console_.Complain(Concat(status.message(), "\nSee what changed: ", ProgramName(), " replay ",
-                               ShellWord(line_.positional[0])));
-      return ExitStatus::kNotReproduced;
-    }
-    if (!status.ok()) return Refuse(status);
-    const double seconds = std::chrono::duration<double>(Trials::Clock::now() - start).count();
-    if (!trials.failure().ok()) {
-      console_.Complain(Concat("The search ended early: ", trials.failure().message(), "; this is the best so far."));
-    } else if (!shrinker.is_finished()) {
-      console_.Print(Interrupted() ? "Interrupted: this is the best so far.\n"
-                                   : "The time budget ran out: this is the best so far.\n");
-    }
-    const RunSize& given = shrinker.original_size();
-    console_.Print(ToString(shrinker.size()) +
-                   (is_step() ? Concat("; shrunk from ", Counted(given.operations, "operation"), "\n")
-                              : absl::StrFormat("\nshrunk from %s, in %s, %.1f s\n", ToString(given),
-                                                Counted(trials.runs(), "run"), seconds)));
-    const std::optional<ExitStatus> end = Store(shrinker, trials, recorded->store);
-    if (end.has_value()) return Worst(*end, StatusOf(trials.failure()));
-    console_.Print(kSnapshotDiffers);
-    uses_snapshots_ = false;
-    return RunAll();
+// `shrunk` is nullptr for a user's command, which has only pauses to remove.
+std::string JsonLine(const std::string& run, const ShrunkRun* shrunk) {
+  Json json = Json::ObjectOf({{"store", run}, {"before", Json()}, {"after", Json()}});
+  if (shrunk != nullptr) {
+    json.Set("before", RunSizeToJson(shrunk->before));
+    json.Set("after", RunSizeToJson(shrunk->after));
+    json.Set("finished", shrunk->is_finished);
+    json.Set("passes", TalliesToJson(shrunk->passes));
+    if (!shrunk->thresholds.empty()) json.Set("thresholds", ThresholdsToJson(shrunk->thresholds));
   }
+  return Concat(json.Dump(), "\n");
+}
 
- private:
-  bool is_step() const { return step_.on_stored != nullptr; }
-
-  ExitStatus Refuse(const absl::Status& why) const {
-    console_.Complain(why);
-    if (Interrupted()) return ExitStatus::kInterrupted;
-    return has_failed_ && IsPassingRun(why) ? ExitStatus::kNotReproduced : ExitStatus::kUsage;
-  }
-
-  // `shrinker` is nullptr for a user's command.
-  void PrintJson(const std::string& run, const Shrinker* shrinker) const {
-    if (!line_.options.json) return;
-    Json json = Json::ObjectOf({{"store", run}, {"before", Json()}, {"after", Json()}});
-    if (shrinker != nullptr) {
-      json.Set("before", RunSizeToJson(shrinker->original_size()));
-      json.Set("after", RunSizeToJson(shrinker->size()));
-      json.Set("finished", shrinker->is_finished());
-      json.Set("passes", TalliesToJson(shrinker->tallies()));
-      if (!shrinker->thresholds.empty()) json.Set("thresholds", ThresholdsToJson(shrinker->thresholds));
-    }
-    console_.PrintLines(Concat(json.Dump(), "\n"));
-  }
-
-  // Asked before the search, which would be for nothing.
-  absl::Status CanStore(const std::string& workload) const {
-    return StoreEntry::Create(line_.options.place.store, workload).status();
-  }
-
-  // For the page of the larger run. That run may lie where nothing can be written, and is no worse without the pointer.
-  static void PointToSmaller(const std::string& given, const std::string& path, const RunSize& size) {
-    const std::string id = path.substr(path.rfind('/', path.rfind('/') - 1) + 1);
-    const Json pointer = Json::ObjectOf({{"id", id}, {"operations", size.operations}, {"faults", size.faults}});
-    if (Exists(Concat(given, "/../../", id))) {
-      WriteFileAtomically(Concat(given, "/smaller.json"), pointer.Dump()).IgnoreError();
-    }
-  }
-
-  // Runs the smallest run once more, stores it, and prints its story. `given`: the directory of the larger run, if any.
-  // Returns nullopt if a snapshot misled the search.
-  std::optional<ExitStatus> Store(const Shrinker& shrinker, const Trials& trials, const std::string& given) {
-    const RunConfig config = shrinker.Result();
-    absl::StatusOr<StoreEntry> entry = StoreEntry::Create(line_.options.place.store, config.workload);
-    if (!entry.ok()) return Refuse(entry.status());
-    StoredRunOptions options;
-    options.surroundings.directory = entry->path();
-    progress_.Show("Storing the smallest run");
-    absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
-    progress_.Clear();
-    if (!run.ok()) return Refuse(run.status());
-    if (!run->files.ok()) return Refuse(run->files);
-    // Trials may skip the end of the run, so their digests can differ from those of this run.
-    const bool fails = shrinker.failure().IsIn(run->record.result);
-    const bool is_as_tried = fails && WitnessOf(run->result).shown == shrinker.trial().witness.shown;
-    if (!is_as_tried && trials.has_shared()) return std::nullopt;
-    if (!fails) {
-      console_.Complain(
-          "The smaller run did not fail again, so it depends on something outside the simulation. Try "
-          "`gyre test --doublecheck`.");
-      return ExitStatus::kNotReproduced;
-    }
-    if (shrinker.has_minimal_faults) {
-      const absl::Status marked = WriteFileAtomically(Concat(entry->path(), "/", kShrunkFile), "");
-      if (!marked.ok()) return Refuse(marked);
-    }
-    const std::optional<PauseCause> pauses = Interrupted() ? std::nullopt : RemainingPauses(shrinker);
-    if (const absl::Status added = pauses ? WritePauses(entry->path(), *pauses) : absl::OkStatus(); !added.ok()) {
-      console_.Complain(added);
-    }
-    const absl::StatusOr<std::string> path = entry->Commit(config.seed);
-    if (!path.ok()) return Refuse(path.status());
-    if (!given.empty()) PointToSmaller(given, *path, shrinker.size());
-    const absl::Status latest = PointLatest(line_.options.place.store, *path);
-    if (!latest.ok()) console_.Complain(latest);
-    const bool was_interrupted = Interrupted();
-    if (is_step()) step_.on_stored(*path);
-    // With so little time, the user wants a quick answer.
-    if (line_.options.search.time_budget >= Seconds(1) && !was_interrupted) {
-      progress_.Show("Comparing the run with runs that pass");
-      const absl::Status added = AddReportRuns(shrinker, *path, line_.options.place.store);
-      progress_.Clear();
-      if (!added.ok()) console_.Complain(added);
-    }
-    console_.Print(Concat("\n", line_.options.no_timeline ? "" : ReportOf(*path), ThresholdLines(shrinker.thresholds)));
-    if (!line_.options.no_timeline && !is_step()) {
-      console_.Print(Concat("Keep: ", ProgramName(), " save ", ShellWord(*path), " seeds/NAME.json\n"));
-    }
-    if (!shrinker.is_finished()) {
-      console_.PrintLines(AdviceToContinue(*path, line_.options.place.store, line_.options.search));
-    }
-    PrintJson(*path, &shrinker);
-    return ExitStatus::kInvalid;
-  }
-
-  const CommandLine<ShrinkOptions>& line_;
-  const Console& console_;
-  const ShrinkStep step_;
-  bool has_failed_ = false;  // when it was recorded
-  StatusLine progress_{console_};
-  bool uses_snapshots_ = !line_.options.snapshots.is_off;
+struct ShrinkOutput {
+  bool is_step = false;  // of a sweep, which prints less
+  bool has_report = true;
+  bool has_json = false;
 };
 
+void PrintSizes(const ShrunkRun& shrunk, const ShrinkOutput& output, const Console& console) {
+  if (!shrunk.search_error.ok()) {
+    console.Complain(Concat("The search ended early: ", shrunk.search_error.message(), "; this is the best so far."));
+  } else if (!shrunk.is_finished) {
+    console.Print(Concat(Interrupted() ? "Interrupted" : "The time budget ran out", ": this is the best so far.\n"));
+  }
+  console.Print(ToString(shrunk.after) +
+                (output.is_step ? Concat("; shrunk from ", Counted(shrunk.before.operations, "operation"), "\n")
+                                : absl::StrFormat("\nshrunk from %s, in %s, %.1f s\n", ToString(shrunk.before),
+                                                  Counted(shrunk.runs, "run"), shrunk.seconds)));
+}
+
+ExitStatus ShrinkAndPrint(const std::string& place, ShrinkRequest request, const ShrinkOutput& output,
+                          const Console& console) {
+  const absl::StatusOr<Recorded> recorded = ReadRecorded(place);
+  if (!recorded.ok()) return Refuse(recorded.status(), console);
+  const auto fail = [&](const absl::Status& why) {
+    const bool has_failed = recorded->record.result.valid == Validity::kInvalid;
+    return Fail(has_failed && IsPassingRun(why) ? absl::AbortedError(why.message()) : why, console);
+  };
+  // The search would be for nothing.
+  const absl::Status can_store = StoreEntry::Create(request.store, recorded->record.config.workload).status();
+  const absl::StatusOr<RunConfig> config = can_store.ok() ? WithSecrets(recorded->record.config) : can_store;
+  if (!config.ok()) return fail(config.status());
+  if (HasNode(*config, &NodeTraits::is_standalone)) {
+    const absl::StatusOr<StoredCause> found = FindPauseCause(*config, {request.search, request.store}, console);
+    if (const absl::Status status = PrintPauseCause(found, request.store, console); !status.ok()) return fail(status);
+    if (output.has_json) console.PrintLines(JsonLine(*found->run, nullptr));
+    return ExitStatus::kInvalid;
+  }
+  if (recorded->record.rules != kRules) console.Print(Concat(kOtherRules, ", so it may behave differently now.\n"));
+  request.on_started = [&] {
+    if (!output.is_step || !console.terminal) console.Print(Concat("Shrinking ", ShellWord(place), "\n"));
+  };
+  request.on_shrunk = [&](const ShrunkRun& shrunk) { PrintSizes(shrunk, output, console); };
+  const absl::StatusOr<ShrunkRun> shrunk = ShrinkStored(place, *recorded, *config, request, console);
+  if (!shrunk.ok()) return fail(shrunk.status());
+  const std::string& run = shrunk->directory;
+  console.Print(Concat("\n", output.has_report ? ReportOf(run) : "", ThresholdLines(shrunk->thresholds)));
+  if (output.has_report && !output.is_step) {
+    console.Print(Concat("Keep: ", ProgramName(), " save ", ShellWord(run), " seeds/NAME.json\n"));
+  }
+  if (!shrunk->is_finished) console.PrintLines(AdviceToContinue(run, request.store, request.search));
+  if (output.has_json) console.PrintLines(JsonLine(run, &*shrunk));
+  return Worst(ExitStatus::kInvalid, StatusOf(shrunk->search_error));
+}
+
 ExitStatus Shrink(CommandLine<ShrinkOptions>& line, const Console& console) {
+  const ShrinkOptions& options = line.options;
   CatchInterrupts();
-  return ShrinkRun(line, console).RunAll();
+  return ShrinkAndPrint(line.positional[0], {options.search, options.place.store, !options.snapshots.is_off},
+                        {.has_report = !options.no_timeline, .has_json = options.json}, console);
 }
 
 const Subcommand<ShrinkOptions> kShrinkCommand(
@@ -267,9 +166,8 @@ const Subcommand<ShrinkOptions> kShrinkCommand(
 
 }  // namespace
 
-ExitStatus ShrinkWith(const Words& words, const ShrinkStep& step, const Console& console) {
-  const absl::StatusOr<CommandLine<ShrinkOptions>> line = ParseCommandLine<ShrinkOptions>("shrink", words);
-  return line.ok() ? ShrinkRun(*line, console, step).RunAll() : Refuse(line.status(), console);
+ExitStatus ShrinkAndReport(const std::string& place, const ShrinkRequest& request, const Console& console) {
+  return ShrinkAndPrint(place, request, {.is_step = true}, console);
 }
 
 }  // namespace gyre

@@ -1,20 +1,14 @@
-// `gyre shrink` as a step of another command. One thread.
+// `gyre shrink` as a step of `gyre sweep`. One thread.
 #pragma once
 
-#include <functional>
 #include <string>
 
-#include "tools/cli/command.h"
+#include "tools/base/exit_status.h"
+#include "tools/workflow/shrink.h"
 
 namespace gyre {
 
-struct ShrinkStep {
-  bool keeps_subject = false;  // as in Shrinker
-  // Gets the directory of the smaller run, before the extra runs for its report.
-  std::function<void(const std::string& run)> on_stored = nullptr;
-};
-
-// `words` are the arguments of `gyre shrink`.
-ExitStatus ShrinkWith(const Words& words, const ShrinkStep& step, const Console& console);
+// Shrinks the stored run `place`, and prints its size and its report. The status is "invalid" if all went well.
+ExitStatus ShrinkAndReport(const std::string& place, const ShrinkRequest& request, const Console& console);
 
 }  // namespace gyre

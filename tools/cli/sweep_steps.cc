@@ -248,15 +248,14 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const KnownFail
 void ShrinkAndExplain(const SweepOptions& options, bool saves, const Console& console, SweepEnd* end) {
   if (end->status != ExitStatus::kInvalid || end->first_invalid.empty()) return;
   std::string saved;
-  const auto on_stored = [&](const std::string& run) {
-    end->shrunk = run;
+  // A new failure must not shrink to a known one.
+  ShrinkRequest request = {{options.pool, options.shrink_budget}, options.place.store, true, !end->known.empty()};
+  request.on_stored = [&](const ShrunkRun& shrunk) {
+    const std::string& run = end->shrunk = shrunk.directory;
     saved = saves ? SaveAsRegressionTest(options, console, end)
                   : Concat("Replay: ", ProgramName(), " replay ", EscapeForTerminal(ShellWord(run)), "\n");
   };
-  // A new failure must not shrink to a known one.
-  end->status = ShrinkWith({end->first_invalid, "--store", options.place.store, "--jobs", Concat(options.pool.count()),
-                            "--time-budget", Concat(options.shrink_budget.ns(), "ns")},
-                           {!end->known.empty(), on_stored}, console);
+  end->status = ShrinkAndReport(end->first_invalid, request, console);
   if (end->shrunk.empty()) RunCommand({"explain", end->first_invalid}, console);
   console.PrintRaw(saved);
 }

@@ -154,26 +154,23 @@ class TestRuns {
   // One run, stored and printed. Errors are those that keep it from running at all.
   absl::StatusOr<StoredRun> RunOne(const RunConfig& config) {
     console_.Print(FormatStart(config));
-    absl::StatusOr<StoreEntry> entry = StoreEntry::Create(options_.place.store, config.workload);
-    if (!entry.ok()) console_.Complain(entry.status());
-    absl::StatusOr<StoreEntry> second = absl::NotFoundError("no second run");
-    if (options_.run.doublecheck && entry.ok()) second = StoreEntry::Create(options_.place.store, config.workload);
-
     ProgressLine progress(console_);
-    StoredRunOptions options;
-    options.surroundings = SurroundingsFor(config, &progress);
-    if (entry.ok()) options.surroundings.directory = entry->path();
-    if (second.ok()) options.second_directory = second->path();
-    options.doublecheck = options_.run.doublecheck;
-    absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+    const auto draw = [&](const std::string& directory, const StoredRun& run) {
+      progress.Clear();
+      if (options_.plots) Draw(directory, run);
+      return absl::OkStatus();
+    };
+    absl::StatusOr<StoredRun> run =
+        RunAndStore(config, {options_.place.store, true, draw},
+                    {.surroundings = SurroundingsFor(config, &progress), .doublecheck = options_.run.doublecheck});
     progress.Clear();
     if (!run.ok()) return run;
-    if (entry.ok() && options_.plots) Draw(entry->path(), *run);
-    if (entry.ok()) Keep(*entry, &*run);
+    if (!run->files.ok()) console_.Complain(run->files);
     // The link leads to the next run soon, if there is one.
-    const bool stays = is_latest_ && config.seed - options_.run.config.seed + 1 == options_.test_count;
+    const bool stays = config.seed - options_.run.config.seed + 1 == options_.test_count;
+    const std::string name = stays ? ShortNameOf(options_.place.store, run->record.result.store) : "";
     console_.Print(FormatResults(run->record.config, run->result, run->record.result, run->comparison, console_.colour,
-                                 {stays ? LatestIn(options_.place.store) : "", "", "", run->picture}));
+                                 {name, "", "", run->picture}));
     const std::string tried = HintOfHome(config, run->result);
     console_.Print(tried.empty() ? HintFor(run->record.config, run->result, run->record.result.store) : tried);
     return run;
@@ -204,28 +201,9 @@ class TestRuns {
     if (!drawn.ok()) console_.Complain(Concat("Could not draw all plots: ", drawn.status().message(), "."));
   }
 
-  // Gives the run its place in the store, or says why it has none; the verdict is printed all the same.
-  void Keep(StoreEntry& entry, StoredRun* run) {
-    if (!run->files.ok()) {
-      console_.Complain(Concat("The run was not stored: ", run->files.message(),
-                               "; free some space or choose another directory with --store DIR."));
-      return;
-    }
-    const absl::StatusOr<std::string> path = entry.Commit(run->record.config.seed);
-    if (!path.ok()) {
-      console_.Complain(path.status());
-      return;
-    }
-    run->record.result.store = *path;
-    const absl::Status latest = PointLatest(options_.place.store, *path);
-    is_latest_ = latest.ok();
-    if (!latest.ok()) console_.Complain(latest);
-  }
-
   const TestOptions& options_;
   const VariedRuns* const varied_;
   const Console& console_;
-  bool is_latest_ = false;  // what the store's link leads to is the last run that was kept
 };
 
 // For a seed without the "s" of a sweep. `typed`: the options of the command line itself, without those of gyre.toml.

@@ -17,6 +17,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/input_watch.h"
 #include "sim/base/scoped_fd.h"
+#include "tools/base/console.h"
 #include "tools/run/run_files.h"
 
 namespace gyre {
@@ -121,6 +122,16 @@ std::string BehindLink(const std::string& place) {
   std::error_code error;
   const std::filesystem::path target = std::filesystem::read_symlink(place, error);
   return error ? place : (std::filesystem::path(place).parent_path() / target).string();
+}
+
+std::string ShortNameOf(const std::string& store, const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::equivalent(LatestIn(store), path, ignored) ? LatestIn(store) : path;
+}
+
+std::string RunArgument(const std::string& store, const std::string& path) {
+  const std::string name = ShortNameOf(store, path);
+  return name == LatestIn(DefaultStore()) ? "" : Concat(" ", ShellWord(name));
 }
 
 absl::Status PointLatest(const std::string& store, const std::string& path) {

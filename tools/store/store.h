@@ -50,7 +50,11 @@ absl::StatusOr<std::unique_ptr<AppendFile>> CreateSweepFile(const std::string& s
 std::string LatestIn(const std::string& store);
 // The run that `place` is, or is a link to.
 std::string BehindLink(const std::string& place);
-// Makes it point to the run at `path`, a result of Commit.
+// The link if it leads to the run at `path`, and otherwise `path`.
+std::string ShortNameOf(const std::string& store, const std::string& path);
+// That name after a space, for a printed command. Empty if a command without an argument takes this run.
+std::string RunArgument(const std::string& store, const std::string& path);
+// Makes the link point to the run at `path`, a result of Commit.
 absl::Status PointLatest(const std::string& store, const std::string& path);
 
 // Fails if `path` exists, also if another process creates it at the same moment.

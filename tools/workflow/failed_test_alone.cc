@@ -84,14 +84,14 @@ bool IsUnfinished(const StoredCause& found) { return !found.advice.empty(); }
 
 class TestAloneSearch {
  public:
-  TestAloneSearch(const WhyLateRequest& request, const Console& console) : request_(request), console_(console) {}
+  TestAloneSearch(const PauseCauseRequest& request, const Console& console) : request_(request), console_(console) {}
 
   absl::StatusOr<StoredCause> Explain(const RunConfig& failing, const WholeRun& run, const RunConfig& alone,
                                       const FailureGate& test) {
     const bool is_large = run.decisions > kMaxDecisionsOfWholeFirst;
     std::optional<StoredCause> of_test = is_large ? ExplainAlone(alone, test) : std::nullopt;
     const absl::StatusOr<StoredCause> first =
-        of_test.has_value() ? *of_test : FindWhyLate(failing, WithTime(is_large ? 1 : 2), console_);
+        of_test.has_value() ? *of_test : FindPauseCause(failing, WithTime(is_large ? 1 : 2), console_);
     if (!first.ok()) return first;
     StoredCause best = *first;
     const bool is_hard = NeedsPauses(first) && (IsUnfinished(best) || best.pauses > kMaxReadablePauses);
@@ -101,14 +101,14 @@ class TestAloneSearch {
       best = *std::move(of_test);
     } else {
       if (IsUnfinished(best) && !is_large && HasTime()) {
-        if (const auto more = FindWhyLate(best.smallest, WithTime(1), console_); NeedsPauses(more)) best = *more;
+        if (const auto more = FindPauseCause(best.smallest, WithTime(1), console_); NeedsPauses(more)) best = *more;
       }
       best.alone = Concat("Search only this test:  ", ShellCommand(alone, "1-100"), "\n");
     }
     best.digest = run.digest;
     if (IsUnfinished(best)) best.advice = AdviceToContinue(*best.run, request_.store, request_.search);
     const absl::Status pointed = best.run.ok() ? PointLatest(request_.store, *best.run) : absl::OkStatus();
-    if (!pointed.ok()) best.run = pointed;
+    if (!pointed.ok()) console_.Complain(pointed);
     return best;
   }
 
@@ -116,8 +116,8 @@ class TestAloneSearch {
   bool HasTime() const { return Trials::Clock::now() < deadline_ && !Interrupted(); }
 
   // The request with one in `shares` of the remaining time.
-  WhyLateRequest WithTime(int64_t shares) const {
-    WhyLateRequest request = request_;
+  PauseCauseRequest WithTime(int64_t shares) const {
+    PauseCauseRequest request = request_;
     const std::chrono::nanoseconds left = deadline_ - Trials::Clock::now();
     request.search.time_budget = Duration(std::max<int64_t>(left.count(), 0) / shares);
     return request;
@@ -141,16 +141,16 @@ class TestAloneSearch {
   std::optional<StoredCause> ExplainAlone(const RunConfig& alone, const FailureGate& test) const {
     const std::optional<RunConfig> failing = HasTime() ? FindFailingSeed(alone, test) : std::nullopt;
     if (!failing.has_value()) return std::nullopt;
-    WhyLateRequest request = WithTime(1);
+    PauseCauseRequest request = WithTime(1);
     request.test = test.test;
     request.others = {.has_pass = true};
-    absl::StatusOr<StoredCause> found = FindWhyLate(*failing, request, console_);
+    absl::StatusOr<StoredCause> found = FindPauseCause(*failing, request, console_);
     if (!NeedsPauses(found)) return std::nullopt;
     found->alone = Concat("This explains the failed test alone:  ", ShellCommand(*failing), "\n");
     return *std::move(found);
   }
 
-  const WhyLateRequest& request_;
+  const PauseCauseRequest& request_;
   const Console& console_;
   const Trials::Clock::time_point deadline_ =
       Trials::Clock::now() + std::chrono::nanoseconds(request_.search.time_budget.ns());
@@ -159,17 +159,17 @@ class TestAloneSearch {
 }  // namespace
 
 absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const RunConfig& failing, const RunSummary& run,
-                                             const WhyLateRequest& request, const Console& console) {
+                                             const PauseCauseRequest& request, const Console& console) {
   const FailedTests& failed = run.failed_tests;
   // A run that hangs or crashes after a failed test has a failure that is not that test's.
   const bool is_of_test = !request.test.empty() || (!failed.names.empty() && run.failure.anomaly == "command-failed");
-  if (!is_of_test || failed.runner.empty()) return FindWhyLate(failing, request, console);
+  if (!is_of_test || failed.runner.empty()) return FindPauseCause(failing, request, console);
   const std::string& test = request.test.empty() ? failed.names[0] : request.test;
   TestAloneSearch search(request, console);  // its time budget begins here
   const WholeRun whole = RunWhole(failing);
   const std::optional<RunConfig> alone = WithOnlyTest(command, whole.output, test);
   return alone.has_value() ? search.Explain(failing, whole, *alone, FailureGate::Of(run, test))
-                           : FindWhyLate(failing, request, console);
+                           : FindPauseCause(failing, request, console);
 }
 
 }  // namespace gyre

@@ -2,13 +2,13 @@
 #pragma once
 
 #include "absl/status/statusor.h"
-#include "tools/workflow/why_late.h"
+#include "tools/workflow/pause_cause.h"
 
 namespace gyre {
 
-// Like FindWhyLate(failing), within the same time budget. The cause may be that of a run in which the same test fails
-// alone. `failing` is the `command` with a seed, and `failure` is its result. The digest is that of `failing`.
+// Like FindPauseCause(failing), within the same time budget. The cause may be that of a run in which the same test
+// fails alone. `failing` is the `command` with a seed, and `failure` is its result. The digest is that of `failing`.
 absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const RunConfig& failing, const RunSummary& run,
-                                             const WhyLateRequest& request, const Console& console);
+                                             const PauseCauseRequest& request, const Console& console);
 
 }  // namespace gyre

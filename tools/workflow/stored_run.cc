@@ -21,6 +21,7 @@
 #include "tools/run/workload_program.h"
 #include "tools/store/call_file.h"
 #include "tools/store/requests_file.h"
+#include "tools/store/store.h"
 #include "tools/trace/stacks_file.h"
 #include "tools/variants/moved_pauses.h"
 #include "tools/web/plot/cycle_picture.h"
@@ -160,6 +161,36 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
     run.files.Update(WriteStories(directory));
   }
   return run;
+}
+
+absl::StatusOr<StoredRun> RunAndStore(const RunConfig& config, const StoreRequest& request, StoredRunOptions options) {
+  absl::StatusOr<StoreEntry> entry = StoreEntry::Create(request.store, config.workload);
+  absl::StatusOr<StoreEntry> second;
+  if (entry.ok()) options.surroundings.directory = entry->path();
+  if (entry.ok() && options.doublecheck) second = StoreEntry::Create(request.store, config.workload);
+  if (second.ok()) options.second_directory = second->path();
+  absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+  if (!run.ok()) return run;
+  if (!entry.ok()) {
+    run->files = entry.status();
+  } else if (!run->files.ok()) {
+    run->files = absl::UnavailableError(Concat("The run was not stored: ", run->files.message(),
+                                               "; free some space or choose another directory with --store DIR."));
+  }
+  if (!run->files.ok()) return run;
+  if (request.before_commit != nullptr) {
+    if (absl::Status status = request.before_commit(entry->path(), *run); !status.ok()) return status;
+  }
+  const absl::StatusOr<std::string> path = entry->Commit(config.seed);
+  run->record.result.store = path.value_or("");
+  run->files = path.ok() && request.becomes_latest ? PointLatest(request.store, *path) : path.status();
+  return run;
+}
+
+absl::StatusOr<std::string> DirectoryOf(const absl::StatusOr<StoredRun>& run) {
+  if (!run.ok()) return run.status();
+  if (run->record.result.store.empty()) return run->files;
+  return run->record.result.store;
 }
 
 }  // namespace gyre

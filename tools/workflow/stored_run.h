@@ -19,10 +19,10 @@ inline constexpr size_t kMostComparedCalls = 1u << 20;
 struct StoredRunOptions {
   RunSurroundings surroundings;  // its directory is where the files go; empty: nowhere
   bool doublecheck = false;
-  std::function<bool(const RunResult& first)> skips_doublecheck;  // optional
-  std::string second_directory;  // for the second run's files; empty: none
-  bool write_valid = true;       // false: only failing runs get more than their streamed files
-  bool decode_valid = false;     // true: a passing run gets its requests.jsonl too
+  std::function<bool(const RunResult& first)> skips_doublecheck = nullptr;
+  std::string second_directory = {};  // for the second run's files; empty: none
+  bool write_valid = true;            // false: only failing runs get more than their streamed files
+  bool decode_valid = false;          // true: a passing run gets its requests.jsonl too
 };
 
 struct StoredRun {
@@ -37,5 +37,19 @@ struct StoredRun {
 
 // Errors are Run's.
 absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOptions& options);
+
+struct StoreRequest {
+  std::string store;
+  bool becomes_latest = false;
+  // May add files to the finished run. An error discards the run.
+  std::function<absl::Status(const std::string& directory, const StoredRun& run)> before_commit = nullptr;
+};
+
+// Runs `config` in a new directory of the store, and sets `record.result.store` to that directory. A run that cannot be
+// stored still has its result, and `files` says what went wrong. Errors are those of Run and of `before_commit`.
+absl::StatusOr<StoredRun> RunAndStore(const RunConfig& config, const StoreRequest& request,
+                                      StoredRunOptions options = {});
+// Returns the run's directory, or the reason why it has none.
+absl::StatusOr<std::string> DirectoryOf(const absl::StatusOr<StoredRun>& run);
 
 }  // namespace gyre

@@ -40,7 +40,7 @@ std::vector<SuiteFailure> SortFailures(const std::vector<SuiteReport::Entry*>& e
 }
 
 absl::StatusOr<StoredCause> ExplainFailure(const RunConfig& command, const SuiteFailure& failure,
-                                           WhyLateRequest request, const Console& console) {
+                                           PauseCauseRequest request, const Console& console) {
   const auto& [entry, sorted] = failure;
   request.others = sorted.others;
   request.test = entry->gate.test;
@@ -65,8 +65,8 @@ absl::StatusOr<StoredCause> ExplainFailure(const RunConfig& command, const Suite
   return found;
 }
 
-bool ExplainFailures(const RunConfig& command, const std::vector<SuiteFailure>& failures, const WhyLateRequest& request,
-                     const Console& console) {
+bool ExplainFailures(const RunConfig& command, const std::vector<SuiteFailure>& failures,
+                     const PauseCauseRequest& request, const Console& console) {
   const auto kind_of = [](const SuiteFailure& each) { return each.sorted.kind; };
   int64_t stalls = std::ranges::count(failures, FailureClass::kStall, kind_of);
   Duration time_for_stalls = request.search.time_budget;
@@ -78,7 +78,7 @@ bool ExplainFailures(const RunConfig& command, const std::vector<SuiteFailure>& 
     if (std::exchange(previous, kind_of(each)) == kind_of(each) && kind_of(each) > FailureClass::kStall) continue;
     const bool is_stall = kind_of(each) == FailureClass::kStall;
     if (is_stall && time_for_stalls <= Duration()) continue;
-    WhyLateRequest own = request;
+    PauseCauseRequest own = request;
     if (is_stall) own.search.time_budget = time_for_stalls / stalls--;
     const Trials::Clock::time_point begun = Trials::Clock::now();
     const absl::StatusOr<StoredCause> found = ExplainFailure(command, each, own, console);

@@ -8,7 +8,7 @@
 
 #include "tools/explain/suite_report.h"
 #include "tools/search/failure_sorter.h"
-#include "tools/workflow/why_late.h"
+#include "tools/workflow/pause_cause.h"
 
 namespace gyre {
 
@@ -25,11 +25,11 @@ std::vector<SuiteFailure> SortFailures(const std::vector<SuiteReport::Entry*>& e
 // Finds the cause, and writes it to the entry. `command` has no seed. The error is "aborted" if the run does not
 // repeat.
 absl::StatusOr<StoredCause> ExplainFailure(const RunConfig& command, const SuiteFailure& failure,
-                                           WhyLateRequest request, const Console& console);
+                                           PauseCauseRequest request, const Console& console);
 
 // Each possible bug gets a time budget. The stalls share one, to find their margins. Returns false if a run does not
 // repeat.
-bool ExplainFailures(const RunConfig& command, const std::vector<SuiteFailure>& failures, const WhyLateRequest& request,
-                     const Console& console);
+bool ExplainFailures(const RunConfig& command, const std::vector<SuiteFailure>& failures,
+                     const PauseCauseRequest& request, const Console& console);
 
 }  // namespace gyre

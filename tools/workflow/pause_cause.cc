@@ -1,4 +1,4 @@
-#include "tools/workflow/why_late.h"
+#include "tools/workflow/pause_cause.h"
 
 #include <algorithm>
 
@@ -6,11 +6,8 @@
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/plural.h"
-#include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/explain/search_text.h"
-#include "tools/explain/story/cause_words.h"
-#include "tools/explain/story/pause_story.h"
 #include "tools/explain/told_run.h"
 #include "tools/run/run_files.h"
 #include "tools/search/passes.h"
@@ -41,28 +38,22 @@ std::vector<Disturbance> WithRequests(std::vector<Disturbance> disturbances, con
   return disturbances;
 }
 
-absl::StatusOr<std::string> StoreWithCause(FoundPauses& found, const std::string& store, StoreEntry* entry) {
+absl::StatusOr<StoredRun> StoreWithCause(const std::string& store, FoundPauses* found) {
   StoredRunOptions options;
-  options.surroundings.directory = entry->path();
   options.surroundings.interrupted = InterruptFlag();
-  const absl::StatusOr<StoredRun> run = RunAndWrite(found.smallest, options);
-  if (!run.ok() || !run->files.ok()) return run.ok() ? run->files : run.status();
-  if (Interrupted()) return absl::CancelledError("Interrupted.");
-  found.cause.pauses->disturbances = WithRequests(run->result.simulation.disturbances, entry->path());
-  absl::Status written = WritePauses(entry->path(), *found.cause.pauses);
-  if (!written.ok()) return written;
-  absl::StatusOr<std::string> path = entry->Commit(found.smallest.seed);
-  written = path.ok() ? PointLatest(store, *path) : path.status();
-  if (!written.ok()) return written;
-  return path;
+  const auto add_cause = [&](const std::string& directory, const StoredRun& run) {
+    if (Interrupted()) return absl::CancelledError("Interrupted.");
+    found->cause.pauses->disturbances = WithRequests(run.result.simulation.disturbances, directory);
+    return WritePauses(directory, *found->cause.pauses);
+  };
+  return RunAndStore(found->smallest, {store, true, add_cause}, options);
 }
 
 }  // namespace
 
-absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRequest& request,
-                                        const Console& console) {
-  absl::StatusOr<StoreEntry> entry = StoreEntry::Create(request.store, config.workload);
-  if (!entry.ok()) return entry.status();
+absl::StatusOr<StoredCause> FindPauseCause(const RunConfig& config, const PauseCauseRequest& request,
+                                           const Console& console) {
+  if (absl::Status status = StoreEntry::Create(request.store, config.workload).status(); !status.ok()) return status;
   StatusLine progress(console);
   Trials trials(request.search);
   Shrinker shrinker(config, &trials);
@@ -76,7 +67,9 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
   progress.Clear();
   if (!found.ok()) return found.status();
   if (Interrupted()) return absl::CancelledError("Interrupted.");
-  const absl::StatusOr<std::string> run = StoreWithCause(*found, request.store, &*entry);
+  const absl::StatusOr<StoredRun> stored = StoreWithCause(request.store, &*found);
+  const absl::StatusOr<std::string> run = DirectoryOf(stored);
+  if (run.ok() && !stored->files.ok()) console.Complain(stored->files);
   const PauseCause::Kind kind = found->cause.pauses->kind;
   const bool is_unfinished =
       kind == PauseCause::Kind::kUnfinished || (kind == PauseCause::Kind::kPauses && !shrinker.is_finished());
@@ -84,26 +77,6 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
   return StoredCause{
       found->cause,   found->failure.digest, run, advice, shrinker.size().pauses + MachineOf(shrinker.trial()).size(),
       found->smallest};
-}
-
-absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
-  return TellWhyLate(config, FindWhyLate(config, request, console), request, console);
-}
-
-absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const absl::StatusOr<StoredCause>& found,
-                                  const WhyLateRequest& request, const Console& console) {
-  if (!found.ok()) return found.status();
-  const CauseWords words = InWords(found->cause);
-  console.Print(DelaySentence(*found->cause.pauses, "\n"));
-  console.Print(Concat(Painted(Paint::kStrong, words.why, console.colour), "\n", words.evidence));
-  if (!found->run.ok()) return found->run.status();
-  if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
-    const std::string run = request.store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(request.store)));
-    const char* const what = HasNode(config, &NodeTraits::creates_containers) ? "delays" : "pauses";
-    console.Print(Concat("\nReplay with no other ", what, ":  ", ProgramName(), " replay", run, "\n"));
-  }
-  console.Print(found->advice + found->alone);
-  return found->cause;
 }
 
 }  // namespace gyre

@@ -11,7 +11,7 @@
 
 namespace gyre {
 
-struct WhyLateRequest {
+struct PauseCauseRequest {
   SearchOptions search;
   std::string store;
   OtherSeeds others = {};
@@ -27,14 +27,10 @@ struct StoredCause {
   RunConfig smallest = {};          // the stored run
   std::string alone = {};           // a line with the command that runs only the failed test; may be empty
 };
-// Like TellWhyLate, but prints only its progress.
-absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
 
-// Finds and prints the pauses that trigger the failure. Stores a run with only those pauses as the latest run.
-// The errors are those of FindPauses.
-absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
-// Prints a cause that is already found.
-absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const absl::StatusOr<StoredCause>& found,
-                                  const WhyLateRequest& request, const Console& console);
+// Finds the pauses that trigger the failure, and stores a run with only those pauses as the latest run. The errors are
+// those of FindPauses.
+absl::StatusOr<StoredCause> FindPauseCause(const RunConfig& config, const PauseCauseRequest& request,
+                                           const Console& console);
 
 }  // namespace gyre

@@ -22,6 +22,7 @@
 #include "tools/search/sweep/shared_starts.h"
 #include "tools/store/run_record.h"
 #include "tools/workflow/coverage_file.h"
+#include "tools/workflow/save.h"
 #include "tools/workflow/sweep_engine.h"
 
 namespace gyre {
@@ -78,11 +79,17 @@ std::string SaveAsRegressionTest(const SweepOptions& options, const Console& con
                             found->result.digest.substr(0, kDigestCharacters), ".json");
   // One run can have two bugs.
   while (std::ranges::count(end->known, path) > 0) path.insert(path.rfind('.'), "-2");
-  Words save = {"save", end->shrunk, path, "--regression", "--jobs", Concat(options.pool.count())};
+  SaveOptions save;
+  save.regression = true;
+  save.pool = options.pool;
   // The user wants a quick answer, and variants of a large run are slow.
-  if (TakeInterrupt() || options.shrink_budget < Seconds(1)) save.insert(save.end(), {"--nearby", "0"});
-  std::string text = Exists(path) ? Concat("This failure is already saved as ", EscapeForTerminal(path), ".\n")
-                                  : RunCaptured(save, console, true).output;
+  if (TakeInterrupt() || options.shrink_budget < Seconds(1)) save.nearby = 0;
+  std::string text = Concat("This failure is already saved as ", EscapeForTerminal(path), ".\n");
+  if (!Exists(path)) {
+    const absl::StatusOr<SavedSeed> saved = SaveFailure(end->shrunk, path, save, console);
+    if (!saved.ok() && !Interrupted()) console.Complain(saved.status());
+    text = saved.ok() ? ToString(*saved) : "";
+  }
   if (Exists(path)) end->seed_file = path;
   return text;
 }
@@ -257,7 +264,7 @@ void ShrinkAndExplain(const SweepOptions& options, bool saves, const Console& co
   };
   end->status = ShrinkAndReport(end->first_invalid, request, console);
   if (end->shrunk.empty()) RunCommand({"explain", end->first_invalid}, console);
-  console.PrintRaw(saved);
+  console.Print(saved);
 }
 
 }  // namespace gyre

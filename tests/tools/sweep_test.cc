@@ -262,20 +262,20 @@ TEST_CASE("a simulation is on the core of its sweep, and the next beside it on a
 }
 
 TEST_CASE("a sweep suggests shared starts only if its starts are slow") {
-  SweepOptions options;
+  RunConfig config;
   const auto suggests = [&](int runs, double start_seconds, double run_seconds) {
     RunResult result;
     result.start_seconds = start_seconds;
     result.wall_seconds = run_seconds;
     StartAdvice advice;
     for (int i = 0; i < runs; ++i) advice.Add(StartAdvice::FactsOf(result));
-    return advice.Text(options).find("--seeds-per-start") != std::string::npos;
+    return advice.Text(SweepOptions(), config).find("--seeds-per-start") != std::string::npos;
   };
   CHECK(suggests(8, 2, 5) == (ProbeSnapshots() == 0));
   CHECK(!suggests(8, 2, 7));
   CHECK(!suggests(8, 0.02, 0.05));
   CHECK(!suggests(2, 2, 5));
-  options.run.config.seeds_per_start = 8;
+  config.seeds_per_start = 8;
   CHECK(!suggests(8, 2, 5));
 }
 

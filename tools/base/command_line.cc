@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <map>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -71,6 +72,18 @@ CLI::Option* AddTo(CLI::App& app, const OptionSpec& spec) {
   return added->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)->allow_extra_args(false);
 }
 
+// Returns the words of the option's next occurrence, and moves `next` past them. CLI11 keeps only the value.
+Words TakeSpelling(const OptionSpec& spec, Words::const_iterator end, Words::const_iterator* next) {
+  const std::string name = Concat("--", spec.name), letter = {'-', spec.letter};
+  const auto first = std::find_if(*next, end, [&](const std::string& word) {
+    return word.substr(0, word.find('=')) == name || word.starts_with(letter);
+  });
+  if (first == end) return {};  // joined with -h
+  const bool takes_next = spec.takes != nullptr && (*first == name || *first == name + "=" || *first == letter);
+  *next = first + (takes_next && first + 1 != end ? 2 : 1);
+  return Words(first, *next);
+}
+
 void AppendHelpLine(const OptionSpec& spec, const std::string& otherwise, std::string* out) {
   std::string left = spec.letter == 0 ? "    " : Concat("-", std::string(1, spec.letter), ", ");
   left += Concat("--", spec.name, spec.takes == nullptr ? "" : " ", spec.takes == nullptr ? "" : spec.takes);
@@ -101,9 +114,9 @@ absl::StatusOr<OtherWords> ReadWords(std::string_view command, const std::vector
   app.set_help_flag();
   app.allow_extras();
   const CLI::Option* const help = AddTo(app, kHelp);
-  std::vector<std::pair<const OptionEntry*, CLI::Option*>> parsed;
+  std::map<const CLI::Option*, OptionSpec> specs;
   for (const OptionEntry& entry : entries) {
-    if (entry.spec.typed) parsed.emplace_back(&entry, AddTo(app, entry.spec));
+    if (entry.spec.typed) specs.emplace(AddTo(app, entry.spec), entry.spec);
   }
   if (absl::Status status = Tokenize(app, command, {words.begin(), dashes}); !status.ok()) return status;
 
@@ -112,15 +125,37 @@ absl::StatusOr<OtherWords> ReadWords(std::string_view command, const std::vector
     others.positional.push_back(word);
   }
   others.help = help->count() > 0;
-  for (const auto& [entry, given] : parsed) {
-    if (given->count() == 0) continue;
-    others.given.emplace_back(entry->spec.name);
-    if (absl::Status status = entry->read(given->results()); !status.ok()) return WrongValue(*entry, command, status);
-    if (entry->kind == OptionEntry::kIgnored) {
-      others.notes.push_back(Concat("--", entry->spec.name, " has no effect: ", entry->spec.help, "."));
+  std::map<const CLI::Option*, size_t> counts;
+  auto word = words.begin();
+  for (const CLI::Option* const option : app.parse_order()) {
+    if (option == help) continue;
+    const OptionSpec& spec = specs.at(option);
+    others.settings.push_back({spec.name, option->results().at(counts[option]++), TakeSpelling(spec, dashes, &word)});
+  }
+  if (absl::Status status = ReadSettings(command, entries, others.settings, &others); !status.ok()) return status;
+  return others;
+}
+
+absl::Status ReadSettings(std::string_view command, const std::vector<OptionEntry>& entries, const Settings& settings,
+                          OtherWords* others) {
+  for (const OptionEntry& entry : entries) {
+    Texts values;
+    for (const OptionSetting& setting : settings) {
+      if (entry.spec.typed && setting.name == entry.spec.name) values.push_back(setting.value);
+    }
+    if (values.empty()) continue;
+    others->given.emplace_back(entry.spec.name);
+    if (absl::Status status = entry.read(values); !status.ok()) return WrongValue(entry, command, status);
+    if (entry.kind == OptionEntry::kIgnored) {
+      others->notes.push_back(Concat("--", entry.spec.name, " has no effect: ", entry.spec.help, "."));
     }
   }
-  return others;
+  return absl::OkStatus();
+}
+
+OptionSetting OptionSetting::Of(const std::string& name, const std::string& value) {
+  // A separate word with a dash would look like an option.
+  return {name, value, value.starts_with('-') ? Words{Concat("--", name, "=", value)} : Words{"--" + name, value}};
 }
 
 Words AppendOptions(const Words& words, const Words& more) {

@@ -16,9 +16,20 @@ namespace gyre {
 // What was typed, split by the shell.
 using Words = std::vector<std::string>;
 
+// One value of an option: typed, read from gyre.toml, or drawn by a seed.
+struct OptionSetting {
+  static OptionSetting Of(const std::string& name, const std::string& value);
+
+  std::string name;
+  std::string value;  // "true" for a flag
+  Words words;        // its spelling on a command line: {"-w", "echo"}
+};
+using Settings = std::vector<OptionSetting>;
+
 // Everything that was typed beside the options.
 struct OtherWords {
-  Words typed;  // all of them
+  Words typed;        // all of them
+  Settings settings;  // the options among them, in order
   Words positional;
   Words program_arguments;  // after --
   bool has_program_arguments = false;
@@ -35,6 +46,10 @@ struct CommandLine : OtherWords {
 // Parses `words` into the struct that `entries` describes. Errors are one sentence.
 absl::StatusOr<OtherWords> ReadWords(std::string_view command, const std::vector<OptionEntry>& entries,
                                      const Words& words);
+
+// Reads the settings that `entries` has options for, and adds to `given` and `notes` of `others`.
+absl::Status ReadSettings(std::string_view command, const std::vector<OptionEntry>& entries, const Settings& settings,
+                          OtherWords* others);
 
 template <typename Options>
 absl::StatusOr<CommandLine<Options>> ParseCommandLine(std::string_view command, const Words& words) {

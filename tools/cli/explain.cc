@@ -6,6 +6,7 @@
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
+#include "tools/cli/explain.h"
 #include "tools/explain/story/markdown.h"
 #include "tools/explain/story/report_json.h"
 #include "tools/explain/story/story_json.h"
@@ -66,37 +67,41 @@ ReportRequest RequestFor(const ToldRun& told, const ExplainOptions& options, con
   return request;
 }
 
-ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
-  if (line.options.json && !line.options.html.empty()) {
+ExitStatus ExplainRun(const std::string& place, const ExplainOptions& options, const Console& console) {
+  if (options.json && !options.html.empty()) {
     return Refuse(absl::InvalidArgumentError("Give --html or --json, not both."), console);
   }
   // A report outlives what store/latest is now.
-  const std::string directory = BehindLink(line.positional[0]);
+  const std::string directory = BehindLink(place);
   const absl::StatusOr<std::unique_ptr<ToldRun>> told = TellRun(directory);
   if (!told.ok())
-    return ExplainWithoutLogs(directory, line.options, console) ? ExitStatus::kValid : Refuse(told.status(), console);
+    return ExplainWithoutLogs(directory, options, console) ? ExitStatus::kValid : Refuse(told.status(), console);
   const std::vector<Story>& stories = (*told)->stories;
-  if (line.options.json && (stories.empty() || line.options.failure <= stories.size())) {
-    PrintReportJson(**told, line.options.failure - 1, directory, console);
+  if (options.json && (stories.empty() || options.failure <= stories.size())) {
+    PrintReportJson(**told, options.failure - 1, directory, console);
     return ExitStatus::kValid;
   }
   if (stories.empty()) {
     console.Print("This run has no failures.\n");
     return ExitStatus::kValid;
   }
-  if (line.options.failure > stories.size()) {
+  if (options.failure > stories.size()) {
     return Refuse(absl::InvalidArgumentError(Concat("--failure: this run has ", Counted(stories.size(), "failure"))),
                   console);
   }
-  if (!line.options.html.empty()) {
+  if (!options.html.empty()) {
     Json page = ToJson((*told)->stories, *(*told)->evidence, directory);
-    page.Set("shown", line.options.failure - 1);
-    const absl::Status written = WriteFileAtomically(line.options.html, ReportPage(page));
+    page.Set("shown", options.failure - 1);
+    const absl::Status written = WriteFileAtomically(options.html, ReportPage(page));
     return written.ok() ? ExitStatus::kValid : Refuse(written, console);
   }
   console.Print(
-      ToMarkdown(stories[line.options.failure - 1], *(*told)->evidence, RequestFor(**told, line.options, directory)));
+      ToMarkdown(stories[options.failure - 1], *(*told)->evidence, RequestFor(**told, options, directory)));
   return ExitStatus::kValid;
+}
+
+ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
+  return ExplainRun(line.positional[0], line.options, console);
 }
 
 const Subcommand<ExplainOptions> kExplain(
@@ -115,4 +120,7 @@ const Subcommand<ExplainOptions> kExplain(
     Explain);
 
 }  // namespace
+
+void ExplainFirstFailure(const std::string& directory, const Console& console) { ExplainRun(directory, {}, console); }
+
 }  // namespace gyre

@@ -2,12 +2,11 @@
 commit_lib = static_library('commit', vcs_tag(input: 'commit.cc.in', output: 'commit.cc', fallback: 'unknown',
   command: ['git', 'describe', '--always', '--dirty', '--abbrev=12', '--exclude=*']))
 cli_lib = static_library('cli',
-  'all_options.cc', 'bisect.cc', 'chapters.cc', 'check.cc', 'check_judgement.cc', 'check_source.cc', 'command.cc',
-  'completion.cc', 'debug.cc', 'diff.cc', 'doc.cc', 'doctor.cc', 'explain.cc', 'first_program.cc', 'help.cc',
-  'images.cc', 'journal.cc', 'known_failures.cc', 'look_in.cc', 'man_page.cc', 'manual.cc', 'merge.cc',
-  'named_tests.cc', 'new.cc', 'new_files.cc', 'pack.cc', 'pause_report.cc', 'plot.cc', 'record_fix.cc', 'replay.cc',
-  'replay_search.cc', 'replay_seeds.cc', 'run.cc', 'save.cc', 'saved_test.cc', 'serve.cc', 'shrink.cc', 'sweep.cc',
-  'sweep_command.cc', 'sweep_queries.cc', 'sweep_steps.cc', 'test.cc', 'version.cc', 'zoo.cc',
+  'all_options.cc', 'asked_test.cc', 'bisect.cc', 'chapters.cc', 'check.cc', 'check_judgement.cc', 'check_source.cc',
+  'command.cc', 'completion.cc', 'debug.cc', 'diff.cc', 'doc.cc', 'doctor.cc', 'explain.cc', 'first_program.cc',
+  'help.cc', 'images.cc', 'journal.cc', 'look_in.cc', 'man_page.cc', 'manual.cc', 'merge.cc', 'new.cc', 'new_files.cc',
+  'pack.cc', 'pause_report.cc', 'plot.cc', 'replay.cc', 'run.cc', 'save.cc', 'serve.cc', 'shrink.cc', 'sweep.cc',
+  'sweep_queries.cc', 'test.cc', 'version.cc', 'zoo.cc',
   kwargs: tool_code, dependencies: [workflow, debugger])
 # Whole, as each command registers itself.
 cli = declare_dependency(link_whole: cli_lib, link_with: commit_lib, dependencies: [workflow, debugger, workloads])

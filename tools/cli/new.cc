@@ -17,8 +17,8 @@
 #include "tools/base/test_file.h"
 #include "tools/cli/command.h"
 #include "tools/cli/first_program.h"
-#include "tools/cli/named_tests.h"
 #include "tools/cli/new_files.h"
+#include "tools/workflow/named_tests.h"
 #include "workloads/registry.h"
 
 namespace gyre {

@@ -1,5 +1,5 @@
 // `gyre replay`: Run on a stored configuration, and compare with what was stored. A directory of seed files is
-// replay_seeds.cc.
+// tools/workflow/replay_seeds.cc.
 #include <algorithm>
 #include <filesystem>
 
@@ -14,9 +14,6 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/look_in.h"
-#include "tools/cli/replay_search.h"
-#include "tools/cli/replay_seeds.h"
-#include "tools/cli/saved_test.h"
 #include "tools/explain/digest_comparison.h"
 #include "tools/explain/results.h"
 #include "tools/explain/variant_text.h"
@@ -31,6 +28,9 @@
 #include "tools/store/seed_directory.h"
 #include "tools/store/store.h"
 #include "tools/trace/pcap.h"
+#include "tools/workflow/replay.h"
+#include "tools/workflow/replay_seeds.h"
+#include "tools/workflow/saved_test.h"
 #include "tools/workflow/stored_run.h"
 
 namespace gyre {
@@ -252,14 +252,12 @@ class Replay {
 
   bool FindsDecidingVariant(const Recorded& recorded, const RunConfig& config, const StoredRun& run) {
     if (variant_ != nullptr) return false;
-    const DigestComparison digests = CompareDigests(recorded.record, "", run.record, "", false);
+    const auto [digests, scenario] = CompareReplay(recorded, run, !flags_.override_file.empty());
     has_edits_ = digests.has_edits;
-    const ScenarioRun scenario =
-        ScenarioRunOf(recorded, run.record, run.result, digests.has_changed() && flags_.override_file.empty());
     const bool is_inspected = flags_.look.is_given() || !flags_.strace.empty() || !flags_.keep_files.empty();
     replayed_ = config;
     verdict_ =
-        JudgeInCheckout(place_, recorded, config, scenario,
+        JudgeRecorded(place_, recorded, config, scenario,
                         {flags_.pool, is_inspected ? 0 : flags_.nearby, flags_.bisect}, StackOf(flags_), console_);
     if (!verdict_.search.has_value()) return false;
     missed_ = DescribeMissedPauses(PausesMissedBy(recorded.record, run.record, run.result.unmatched_overrides));
@@ -292,7 +290,6 @@ class Replay {
     const absl::StatusOr<std::string> path = entry->Commit(config.seed);
     if (!path.ok()) return Refuse(path.status(), ExitStatus::kUsage);
     const absl::Status latest = flags_.store.empty() ? absl::OkStatus() : PointLatest(flags_.store, *path);
-    is_latest_ = latest.ok() && !flags_.store.empty();
     if (!latest.ok()) console_.Complain(latest);
     run->record.result.store = *path;
     return Report(recorded, config, *run, *path);
@@ -352,8 +349,9 @@ class Replay {
     // Options cannot express the forced decisions of a seed file or a shrunk run.
     const bool told_by_options = !recorded.expect.has_value() && HasShellCommand(config) && config.pack.empty();
     const std::string again = told_by_options || forced || !run.record.result.store.empty() ? "" : AgainCommand(config);
+    const std::string name = flags_.store.empty() ? "" : ShortNameOf(flags_.store, run.record.result.store);
     console_.Print(FormatResults(config, run.result, run.record.result, run.comparison, console_.colour,
-                                 {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand(config), run.picture}));
+                                 {name, again, KeepCommand(config), run.picture}));
     if (!verdict_.search.has_value()) console_.Print(Unmatched(run.result));
     if (run.status == ExitStatus::kInterrupted) return run.status;
     const DigestComparison digests =
@@ -416,7 +414,6 @@ class Replay {
   std::string missed_;                   // lines about saved pauses
   const VariantRun* variant_ = nullptr;  // of verdict_; it has taken the place of the replay
   bool has_edits_ = false;  // as in DigestComparison
-  bool is_latest_ = false;  // the new run, of the store that it was written to
 };
 
 bool HasRunRecord(const std::string& place) { return Exists(Concat(place, "/", kRunRecordFile)); }

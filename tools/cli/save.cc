@@ -5,8 +5,8 @@
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
 #include "tools/cli/command.h"
-#include "tools/cli/record_fix.h"
 #include "tools/store/seed_file.h"
+#include "tools/workflow/record_fix.h"
 #include "tools/workflow/save.h"
 
 namespace gyre {
@@ -29,12 +29,18 @@ ExitStatus UpdateFile(const CommandLine<SaveOptions>& line, const std::string& p
   const absl::StatusOr<std::string> text = ReadFile(path);
   const absl::Status renamed = options.rename.empty() || !text.ok() ? text.status() : RenameTest(path, options.rename);
   const auto nearby = std::ranges::count(line.given, "nearby") > 0 ? std::optional(options.nearby) : std::nullopt;
-  std::optional<ExitStatus> status =
-      renamed.ok() ? RecordFix(path, options.story, {options.pool, nearby}, console) : Refuse(renamed, console);
-  if (!status.has_value()) status = SaveRun(path, path, options, console);
-  if (*status == ExitStatus::kValid || options.rename.empty() || !text.ok()) return *status;
+  const FixResult fix =
+      renamed.ok() ? RecordFix(path, options.story, {options.pool, nearby}, console) : FixResult{.error = renamed};
+  console.Print(fix.evidence);
+  if (fix.is_recorded) {
+    console.Print(
+        Concat("Recorded the fix in ", EscapeForTerminal(path), ". Later replays make only a short search.\n"));
+    return ExitStatus::kValid;
+  }
+  const ExitStatus status = fix.error.ok() ? SaveRun(path, path, options, console) : Fail(fix.error, console);
+  if (status == ExitStatus::kValid || options.rename.empty() || !text.ok()) return status;
   const absl::Status restored = WriteFileAtomically(path, *text);
-  return restored.ok() ? *status : Refuse(restored, console);
+  return restored.ok() ? status : Refuse(restored, console);
 }
 
 ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {

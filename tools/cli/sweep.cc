@@ -1,554 +1,163 @@
-#include "tools/cli/sweep.h"
-
-#include <signal.h>
-#include <sys/wait.h>
-
+// `gyre sweep`: the command line, and the order of its steps.
 #include <algorithm>
-#include <bit>
-#include <chrono>
-#include <cstdlib>
-#include <memory>
 #include <optional>
-#include <set>
-#include <utility>
+#include <string>
 
-#include "absl/strings/numbers.h"
-#include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
-#include "sim/base/check.h"
 #include "sim/base/concat.h"
-#include "sim/base/file.h"
 #include "sim/base/input_watch.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
-#include "tools/base/progress.h"
+#include "tools/cli/asked_test.h"
 #include "tools/cli/command.h"
-#include "tools/cli/sweep_steps.h"
-#include "tools/explain/describe.h"
-#include "tools/explain/hints.h"
+#include "tools/cli/explain.h"
+#include "tools/cli/shrink.h"
+#include "tools/cli/sweep_queries.h"
 #include "tools/explain/results.h"
+#include "tools/explain/sweep_exercise.h"
 #include "tools/explain/sweep_report.h"
-#include "tools/resolve/old_version.h"
-#include "tools/run/cores.h"
-#include "tools/run/saved_start.h"
-#include "tools/run/worker_pool.h"
-#include "tools/search/sweep/bookmark.h"
-#include "tools/search/sweep/db.h"
-#include "tools/search/sweep/doublecheck.h"
-#include "tools/search/sweep/line_coverage.h"
-#include "tools/search/sweep/program_files.h"
-#include "tools/search/sweep/read_files.h"
-#include "tools/search/sweep/record.h"
-#include "tools/search/sweep/seed_limit.h"
-#include "tools/search/sweep/shared_starts.h"
-#include "tools/search/sweep/sweep_options.h"
-#include "tools/search/sweep/varied_runs.h"
-#include "tools/store/store.h"
-#include "tools/trace/recorder.h"
-#include "tools/workflow/coverage_file.h"
-#include "tools/workflow/stored_run.h"
-#include "tools/workflow/sweep_subject.h"
+#include "tools/workflow/named_tests.h"
+#include "tools/workflow/single_run.h"
+#include "tools/workflow/sweep_engine.h"
+#include "tools/workflow/sweep_seeds.h"
 
 namespace gyre {
 namespace {
 
-bool MayRunTwice(const SweepOptions& options, uint64_t seed) {
-  return RunsTwice(options, seed, RunCost::kCheap) || RunsTwice(options, seed, RunCost::kExpensive);
+// Prints why the run without faults keeps the sweep from starting.
+SweepEnd EndWithoutFaults(const RunConfig& config, const StoredRun& run, const SweepOptions& options,
+                          const Console& console) {
+  SweepEnd end{.status = run.status, .stage = "without-faults"};
+  const RunSummary& summary = run.record.result;
+  const bool is_bug = run.status == ExitStatus::kInvalid && summary.operations > 0;
+  if (is_bug) end.first_invalid = summary.store;
+  // A stored bug is shrunk next, and gets its report then.
+  const bool has_report = !end.first_invalid.empty();
+  if (!has_report) {
+    console.Print(FormatStart(config) +
+                  FormatResults(run.record.config, run.result, summary, run.comparison, console.colour,
+                                {ShortNameOf(options.place.store, summary.store), "", "", run.picture}));
+  }
+  console.Print(AdviceFor(config, run, has_report));
+  const SweepOutcome outcome = OutcomeOf(config, run);
+  if (run.status == ExitStatus::kInvalid || run.status == ExitStatus::kUnknown) end.AddFailure(outcome);
+  SweepReport report(true);
+  report.Add(outcome);
+  const absl::Status written = report.WriteForCi(options.report, config.workload, options.redact, console);
+  if (!written.ok()) end.status = Worst(end.status, Refuse(written, console));
+  if (is_bug && !has_report) {
+    console.Print("\nA run without faults fails. It could not be stored, so the sweep ends without shrinking it.\n");
+  } else if (is_bug) {
+    console.Print(
+        "A run without faults fails, so the sweep did not start. Check that the test describes your system correctly. "
+        "If it does, this is a bug.\n");
+  } else if (run.status == ExitStatus::kInvalid) {
+    console.Print("\nThe system did not start, so neither did the sweep.\n");
+  } else if (run.status == ExitStatus::kUnknown) {
+    console.Print("\nThis run had no faults and proved nothing, so the sweep did not start.\n");
+  }
+  return end;
 }
 
-constexpr uint64_t kManySeeds = 1000;  // before their number an hour says something
-
-constexpr size_t kMostHeldBack = 100;  // blocks of seeds that have ended before an earlier one
-
-class Sweep {
- public:
-  Sweep(const SweepOptions& options, const Words& words, const VariedRuns& runs, const KnownFailures& known,
-        const std::optional<OldVersion>& old, const Console& console)
-      : options_(options),
-        words_(words),
-        runs_(runs),
-        known_(known),
-        old_(old),
-        console_(console),
-        report_(!options.report.junit.empty()),
-        pool_(options.pool.count(),
-              [this](uint64_t seed, int core) { return RunInChild(seed, core); }) {
-    report_.coverage().Expect(options.run.config);
-    if (old.has_value()) report_.SetUncompared(old->UncomparedIn(options.run.config));
+// The status is "valid" if the sweep can start.
+SweepEnd CheckWithoutFaults(const ResolvedSweep& sweep, const KnownFailures& known, const Console& console) {
+  const absl::StatusOr<RunConfig> config = Interrupted() ? absl::CancelledError() : ConfigWithoutFaults(sweep.test);
+  const absl::StatusOr<StoredRun> run =
+      config.ok() ? RunWithoutFaults(*config, sweep.options, console) : config.status();
+  if (!run.ok() || Interrupted()) return {.status = Fail(run.status(), console), .stage = "without-faults"};
+  if (!run->files.ok()) console.Complain(run->files);
+  if (run->status == ExitStatus::kValid) {
+    const std::string errors = ErrorsText(run->record.result.coverage.errors);
+    console.Print(Concat(errors.empty() ? "" : Concat("Warning: ", errors, "\n"),
+                         "A run without faults is valid. Starting the sweep.\n"));
+  } else if (run->status == ExitStatus::kInvalid && !known.FileOf(run->record.result).empty()) {
+    console.Print("A run without faults has a known failure. Starting the sweep.\n");
+  } else {
+    return EndWithoutFaults(*config, *run, sweep.options, console);
   }
+  return {};
+}
 
-  SweepEnd RunAll(bool resumes) {
-    if (const absl::Status opened = OpenAll(); !opened.ok()) return {.status = Refuse(opened, console_)};
-    if (resumes) Resume();
-    uint64_t next = options_.seeds->first;
-    bool more = true;
-    absl::Status failure;
-    while (failure.ok() && (more || !pool_.idle()) && !EnoughFailures() && !Interrupted()) {
-      if (more && !pool_.full() && !TimeIsOver()) {
-        std::vector<uint64_t> block;
-        do {
-          if (!done_.contains(next)) block.push_back(next);
-          more = next++ != options_.seeds->last;
-        } while (more && next != FirstOfBlock(next, options_.run.config.seeds_per_start));
-        if (!block.empty()) failure = StartBlock(block);
-        continue;
-      }
-      lacks_time_ = more && TimeIsOver();
-      if (pool_.idle()) break;  // no time for more, and none still runs
-      WorkerPool::Ended ended;
-      if (!pool_.WaitOne(&ended, std::chrono::seconds(1))) {
-        ShowProgress();
-        continue;
-      }
-      ended_[ended.job] = std::move(ended);
-      failure = FinishInOrder(kMostHeldBack * options_.run.config.seeds_per_start);
-    }
-    if (failure.ok()) failure = FinishInOrder(0);
-    lacks_time_ = lacks_time_ || (pool_.idle() && !places_.empty() && TimeIsOver());
-    if (Interrupted() || EnoughFailures()) lacks_time_ = false;
-    end_.status = End(failure);
-    end_.exercised = report_.coverage().ToJson();
-    return end_;
-  }
-
- private:
-  void Resume() {
-    options_.seeds->first = bookmark_.emplace(options_, program_.digest() + old_program_.digest()).next();
-    if (options_.seeds->first == 1) return;
-    console_.Print(Concat("The program is unchanged, so the sweep continues at seed ",
-                          ToString(Seed{options_.seeds->first, runs_.varies()}), ".\n"));
-  }
-
-  bool TimeIsOver() const {
-    return options_.time_budget.has_value() &&
-           Clock::now() - start_ >= std::chrono::nanoseconds(options_.time_budget->ns());
-  }
-
-  // Opens the files. --out is truncated, so it comes last; it also gets the results of seeds that were done before.
-  absl::Status OpenAll() {
-    absl::StatusOr<ProgramFiles> program = ProgramFiles::Of(options_.run.config);
-    if (!program.ok()) return program.status();
-    program_ = *std::move(program);
-    if (old_.has_value()) {
-      program = ProgramFiles::Of(old_->In(runs_.At(0)));
-      if (!program.ok()) return program.status();
-      old_program_ = *std::move(program);
-    }
-    if (absl::Status status = OpenDb(); !status.ok()) return status;
-    if (absl::Status status = OpenOut(); !status.ok()) return status;
-    if (db_ == nullptr) return absl::OkStatus();
-    return db_->ForEach([&](SweepOutcome outcome) {
-      const SeedRange& seeds = *options_.seeds;
-      if (outcome.seed < seeds.first || outcome.seed > seeds.last) return;
-      done_.insert(outcome.seed);
-      outcome.summary.is_varied = runs_.varies();  // earlier releases did not record it
-      if (IsFailure(outcome)) outcome.command = ShellCommand(runs_.At(outcome.seed));
-      MarkKnown(&outcome);
-      report_.Add(outcome);
-      if (IsNewFailure(outcome)) end_.AddFailure(outcome);
-      Record(outcome);
-      WriteOut(outcome);
-    });
-  }
-
-  absl::Status OpenDb() {
-    if (options_.db.empty()) return absl::OkStatus();
-    absl::StatusOr<std::unique_ptr<SweepDb>> db = SweepDb::Open(options_.db);
-    if (!db.ok()) return db.status();
-    db_ = *std::move(db);
-    RunConfig any = options_.run.config;
-    any.seed = 0;
-    any.project.clear();
-    Json what = Json::ObjectOf({{"config", ConfigToJson(any)},
-                                {"vary", absl::StrJoin(options_.variation.vary, ",")},
-                                {"swarm", options_.variation.swarm},
-                                {"program", program_.digest()}});
-    if (!options_.variation.fixed) what.Set("fixed", false);
-    if (options_.against.has_value()) what.Set("against", Concat(old_program_.digest(), " ", *options_.against));
-    absl::Status status = db_->Claim(what.Dump());
-    if (status.ok()) status = db_->ForEach([&](const SweepOutcome& outcome) { read_files_.Add(outcome.files); });
-    return status.ok() ? read_files_.CheckUnchanged(options_.db) : status;
-  }
-
-  bool EnoughFailures() const {
-    return options_.stop_after.has_value() && report_.definite_failures() - known_count_ >= *options_.stop_after;
-  }
-
-  void MarkKnown(SweepOutcome* outcome) {
-    if (outcome->status == ExitStatus::kInvalid && IsNewFailure(*outcome))
-      outcome->saved_as = known_.FileOf(outcome->summary);
-    if (outcome->saved_as.empty()) return;
-    outcome->replay = Concat(ProgramName(), " replay ", EscapeForTerminal(ShellWord(outcome->saved_as)));
-    ++known_count_;
-  }
-
-  absl::Status OpenOut() {
-    if (options_.out.empty()) return absl::OkStatus();
-    out_ = std::fopen(options_.out.c_str(), "we");
-    return out_ == nullptr ? FileError("create", options_.out, errno) : absl::OkStatus();
-  }
-
-  // The directories of a run, made before its child so that the parent can remove them when the child dies.
-  struct Place {
-    std::optional<StoreEntry> first;
-    std::optional<StoreEntry> second;
+// With `saves`, the smaller run becomes a regression test. That comes before the report, whose runs may take long.
+void ShrinkFirstFailure(const SweepOptions& options, bool saves, const Console& console, SweepEnd* end) {
+  ShrinkRequest request = {{options.pool, options.shrink_budget}, options.place.store};
+  request.keeps_subject = !end->known.empty();  // a new failure must not shrink to a known one
+  std::string saved;
+  request.on_stored = [&](const ShrunkRun& shrunk) {
+    end->shrunk = shrunk.directory;
+    saved = saves ? SaveAsRegressionTest(options, console, end)
+                  : Concat("Replay: ", ProgramName(), " replay ", EscapeForTerminal(ShellWord(end->shrunk)), "\n");
   };
+  end->status = ShrinkAndReport(end->first_invalid, request, console);
+  if (end->shrunk.empty()) ExplainFirstFailure(end->first_invalid, console);
+  console.Print(saved);
+}
 
-  // `seeds` share a start.
-  absl::Status StartBlock(const std::vector<uint64_t>& seeds) {
-    for (const uint64_t seed : seeds) MakePlace(seed);
-    if (seeds.size() == 1) return pool_.Start(seeds[0]);
-    const auto save = [&](int core) {
-      RunSurroundings surroundings;
-      surroundings.core = core;
-      surroundings.keep_calls = kMostComparedCalls;
-      SaveSharedStart(runs_.At(seeds[0]), surroundings, &saved_start_);
-    };
-    return pool_.StartBatch({seeds, save, [this] { return TimeIsOver() || Interrupted(); }});
+SweepEnd TakeSteps(const ResolvedSweep& sweep, bool takes_all_steps, const Console& console) {
+  const SweepOptions& options = sweep.options;
+  // With --against, only regressions fail.
+  const KnownFailures known = takes_all_steps && !sweep.old.has_value()
+                                  ? KnownFailures::Of(sweep.test.config(), options.pool, console)
+                                  : KnownFailures();
+  for (const std::string& file : known.files())
+    console.Print(Concat("Known failure: ", EscapeForTerminal(file), " still fails.\n"));
+  SweepEnd end = takes_all_steps ? CheckWithoutFaults(sweep, known, console) : SweepEnd();
+  if (end.status == ExitStatus::kValid) end = SweepSeeds(sweep, known, console);
+  end.known = known.files();
+  if (options.shrink && end.status == ExitStatus::kInvalid && !end.first_invalid.empty())
+    ShrinkFirstFailure(options, takes_all_steps, console, &end);
+  return end;
+}
+
+ExitStatus RunSweep(CommandLine<SweepCommandOptions>& typed, const Console& console) {
+  // A query names a file; without one its word may be the name of a test.
+  if (!typed.positional.empty() && IsQuery(typed.positional[0]) &&
+      (typed.positional.size() > 1 || !SpecOf("sweep", typed).ok())) {
+    return QueryResults(typed.positional, console);
   }
-
-  void MakePlace(uint64_t seed) {
-    Place& place = places_[seed];
-    for (std::optional<StoreEntry>* entry : {&place.first, &place.second}) {
-      if (!storing_ || (entry == &place.second && !MayRunTwice(options_, seed))) continue;
-      absl::StatusOr<StoreEntry> made = StoreEntry::Create(options_.place.store, options_.run.config.workload);
-      if (made.ok()) {
-        entry->emplace(*std::move(made));
-      } else {
-        StopStoring(made.status());
-      }
-    }
+  const std::optional<TestSpec> spec = AskedTest("sweep", typed, console);
+  if (!spec.has_value()) return ExitStatus::kUsage;
+  absl::StatusOr<CommandLine<SweepOptions>> line = spec->Read<SweepOptions>();
+  if (!line.ok()) return Refuse(line.status(), console);
+  SweepOptions& options = line->options;
+  const bool takes_all_steps = typed.positional.empty() && !spec->origin.test.empty() && options.is_whole();
+  options.shrink = options.shrink || takes_all_steps;
+  const absl::StatusOr<ResolvedSweep> sweep = ResolveSweep(*spec, options);
+  if (!sweep.ok()) return Refuse(sweep.status(), console);
+  for (const std::string& note : sweep->notes) console.Complain(note);
+  CatchInterrupts();
+  if (options.engine != "local") {
+    if (const absl::Status status = SweepElsewhere(*sweep, console); !status.ok()) return Refuse(status, console);
   }
-
-  // In the child: the run and its line, or {"failure": sentence} when it could not be run at all.
-  std::string RunInChild(uint64_t seed, int core) {
-    const RunConfig config = runs_.At(seed);
-    const Place& place = places_[seed];
-    StoredRunOptions options;
-    options.surroundings.core = core;
-    options.surroundings.saved_start = &saved_start_;
-    options.surroundings.command = ShellCommand(config);
-    if (place.first.has_value()) options.surroundings.directory = place.first->path();
-    if (place.second.has_value()) options.second_directory = place.second->path();
-    options.doublecheck = MayRunTwice(options_, seed);
-    options.skips_doublecheck = [&](const RunResult& first) { return !RunsTwice(options_, seed, CostOf(first)); };
-    options.write_valid = false;
-    LineReport lines = lines_;
-    options.surroundings.line_report = &lines;
-    volatile int is_too_slow = 0;
-    options.surroundings.interrupted = &is_too_slow;
-    options.surroundings.progress = [&, start = Clock::now()](const Progress&) {
-      if (seed_limit_.IsExceeded(std::chrono::duration<double>(Clock::now() - start).count())) is_too_slow = 1;
-    };
-    absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
-    if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();
-    if (is_too_slow != 0) {
-      if (run->record.result.valid != Validity::kInvalid) SeedLimit::MarkStopped(&run->record.result);
-      run->status = run->record.result.valid == Validity::kInvalid ? ExitStatus::kInvalid : ExitStatus::kUnknown;
-    }
-    const absl::StatusOr<Json> against = RunOld(run->record, core);
-    if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
-    const bool has_passed = run->result.valid == Validity::kValid;
-    return Json::ObjectOf(
-               {{"status", static_cast<int>(run->status)},
-                {"against", *against},
-                {"start", StartAdvice::FactsOf(run->result)},
-                {"lines", NewLines(lines_, lines)},
-                {"hint", has_passed ? "" : HintFor(run->record.config, run->result, options.surroundings.directory)},
-                {"result", ToJsonWithCoverage(run->record.result)},
-                {"difference", run->comparison.text},
-                {"read", UsersFilesOf(run->record.manifest, Project(config.project))},
-                {"files", std::string(run->files.message())}})
-        .Dump();
+  SweepEnd end = TakeSteps(*sweep, takes_all_steps, console);
+  if (!end.known.empty()) end.status = Worst(end.status, ExitStatus::kInvalid);
+  if (!end.known.empty() && end.status == ExitStatus::kInvalid && end.first_invalid.empty()) {
+    console.Print(
+        "\nOnly known failures were found. They can hide other bugs, so fix them, or add --swarm to leave out some "
+        "kinds of fault.\n");
   }
+  if (!ChangedInput().empty()) end.status = ExitStatus::kUsage;
+  if (options.json) console.PrintLines(end.JsonLine());
+  return end.status;
+}
 
-  // In the child: how the run ends with the old program, under the same faults; null if there is no old program.
-  absl::StatusOr<Json> RunOld(const RunRecord& finished, int core) const {
-    if (!old_.has_value()) return Json();
-    const RunConfig config = old_->In(finished.config);
-    RunSurroundings surroundings;
-    surroundings.core = core;
-    surroundings.command = ShellCommand(config);
-    const absl::StatusOr<RunResult> result = RunAndDescribe(config, surroundings);
-    if (!result.ok()) return result.status();
-    const EndReason reason = result->simulation.reason;
-    if (reason == EndReason::kSetupFailed && finished.result.reason != ToString(reason)) {
-      return absl::FailedPreconditionError(Concat("the old version does not start, so check its checkout and build: ",
-                                                  EscapeForTerminal(result->text)));
-    }
-    SweepOutcome outcome;
-    outcome.summary = Summarize(config, *result);
-    outcome.status = StatusOf(outcome.summary);
-    return ToJson(EndOf(outcome));
-  }
+std::string OtherHelp(const CommandLine<SweepCommandOptions>& line) {
+  if (!line.positional.empty() && IsQuery(line.positional[0])) return QueryHelp();
+  return std::ranges::count(line.given, "workload") > 0 ? WorkloadHelp("sweep", line.options.run.config.workload) : "";
+}
 
-  // Finishes seeds in their order, so that a sweep prints and stores the same however many run at a time. One that
-  // takes long holds back so many others.
-  absl::Status FinishInOrder(size_t most_held_back) {
-    absl::Status status;
-    while (status.ok() && !ended_.empty() && !EnoughFailures() &&
-           (ended_.begin()->first == places_.begin()->first || ended_.size() > most_held_back)) {
-      status = Finish(ended_.extract(ended_.begin()).mapped());
-    }
-    return status;
-  }
-
-  // What a child that ended found. Errors end the sweep: they would meet every seed.
-  absl::Status Finish(const WorkerPool::Ended& ended) {
-    Place place = std::move(places_[ended.job]);
-    places_.erase(ended.job);
-    SweepOutcome outcome;
-    outcome.seed = ended.job;
-    outcome.summary.seed = ended.job;
-    outcome.summary.is_varied = runs_.varies();
-    const RunConfig config = runs_.At(ended.job);
-    outcome.replay = ShellCommand(config);
-    outcome.drawn = runs_.UnaskedFaults(ended.job);
-    if (ended.line.empty()) {
-      outcome.status = ExitStatus::kBug;
-      outcome.killed = WIFSIGNALED(ended.wait_status) && WTERMSIG(ended.wait_status) == SIGKILL;
-      outcome.text =
-          WIFSIGNALED(ended.wait_status)
-              ? Concat("the simulation was killed by signal ", WTERMSIG(ended.wait_status))
-              : Concat("the simulation exited with status ", WEXITSTATUS(ended.wait_status), "; see the message above");
-    } else if (absl::Status status = ReadLine(ended.line, &outcome, place); !status.ok()) {
-      return status;
-    }
-    if (IsFailure(outcome)) outcome.command = ShellCommand(config);
-    if (outcome.summary.operations == 0 && config.start_crash != options_.run.config.start_crash)
-      outcome.drawn = Concat("--start-crash ", config.start_crash);
-    Report(outcome);
-    return absl::OkStatus();
-  }
-
-  absl::Status ReadLine(const std::string& line, SweepOutcome* outcome, Place& place) {
-    const absl::StatusOr<Json> json = ParseJson(line);
-    if (!json.ok()) return absl::InternalError("a simulation sent a line that is not JSON");
-    if (const Json* failure = json->Find("failure")) return absl::FailedPreconditionError(failure->AsString());
-    absl::StatusOr<RunSummary> summary = SummaryFromJson(*json->Find("result"));
-    if (!summary.ok()) return summary.status();
-    outcome->summary = *std::move(summary);
-    outcome->status = static_cast<ExitStatus>(json->Find("status")->AsInt());
-    outcome->against = SeedEndFromJson(json->Find("against"));
-    start_advice_.Add(*json->Find("start"));
-    MergeLines(*json->Find("lines"), &lines_);
-    Json read = *json->Find("read");
-    std::erase_if(read.AsObject(), [&](const auto& file) { return program_.Has(file.first); });
-    outcome->files = read_files_.Add(read);
-    has_valid_seed_ = has_valid_seed_ || outcome->status == ExitStatus::kValid;
-    std::string& hint = outcome->status == ExitStatus::kUnknown ? hint_of_undone_ : hint_;
-    if (hint.empty()) hint = json->Find("hint")->AsString();
-    const std::string& difference = json->Find("difference")->AsString();
-    outcome->text = outcome->status == ExitStatus::kNotReproduced ? FirstLines(difference) : outcome->summary.text;
-    MarkKnown(outcome);
-    if (!outcome->saved_as.empty()) return absl::OkStatus();
-    const std::string& files = json->Find("files")->AsString();
-    if (!files.empty()) {
-      StopStoring(absl::UnavailableError(files));
-    } else if (IsNewFailure(*outcome) && place.first.has_value() && report_.GroupSize(*outcome) < options_.keep) {
-      Store(*place.first, outcome);
-    }
-    return absl::OkStatus();
-  }
-
-  static std::string FirstLines(const std::string& text) {
-    std::string line = text;
-    for (char& c : line) {
-      if (c == '\n') c = ' ';
-    }
-    return line;
-  }
-
-  void Store(StoreEntry& entry, SweepOutcome* outcome) {
-    const absl::StatusOr<std::string> path = entry.Commit(outcome->seed);
-    if (!path.ok()) return StopStoring(path.status());
-    outcome->summary.store = *path;
-    const std::pair rank(outcome->summary.valid != Validity::kInvalid, outcome->seed);
-    if (!first_stored_.has_value() || rank < first_stored_->first) first_stored_ = {rank, *path};
-    outcome->replay = HowToReplay(runs_.At(outcome->seed), outcome->summary);
-  }
-
-  void StopStoring(const absl::Status& why) {
-    if (!storing_) return;
-    storing_ = false;
-    progress_.Clear();
-    console_.Complain(Concat(why.message(), " The sweep continues without storing runs."));
-  }
-
-  // Records the outcome for `gyre serve`. Parts of a sweep on other machines are recorded by the whole.
-  void Record(const SweepOutcome& outcome) {
-    const bool part = options_.batch.has_value() && options_.engine == "local";
-    if (!storing_ || part) return;
-    absl::Status status;
-    if (record_ == nullptr) {
-      const SweepSubject subject = SubjectOf(options_, words_, program_.name(), runs_.varies());
-      absl::StatusOr<std::unique_ptr<SweepRecord>> record = SweepRecord::Create(options_.place.store, subject);
-      status = record.status();
-      if (record.ok()) record_ = *std::move(record);
-    }
-    // The page shows the latest summary. Doubling the distance keeps the record small.
-    const bool is_last = outcome.seed == options_.seeds->last || EnoughFailures() || TimeIsOver();
-    const bool has_summary = is_last || std::has_single_bit(report_.count());
-    if (status.ok()) status = record_->Add(outcome, has_summary ? report_.coverage().ToJson() : Json());
-    if (!status.ok()) StopStoring(status);
-  }
-
-  void Report(const SweepOutcome& outcome) {
-    report_.Add(outcome);
-    seed_limit_.Add(outcome.summary.wall_seconds);
-    progress_.Clear();
-    if (!outcome.killed) Record(outcome);
-    if (db_ != nullptr && !outcome.killed) {
-      if (const absl::StatusOr<bool> added = db_->Add(outcome); !added.ok()) {
-        console_.Complain(Concat(added.status().message(),
-                                 "; the sweep continues without it. The file keeps its results, and the same command "
-                                 "will resume from there."));
-        db_ = nullptr;
-      }
-    }
-    if (IsNewFailure(outcome)) {
-      end_.AddFailure(outcome);
-      const bool gets_report = options_.shrink && report_.status() == ExitStatus::kInvalid && first_stored_ &&
-                               first_stored_->first == std::pair(false, outcome.seed);
-      if (outcome.saved_as.empty()) console_.Print(report_.Announce(outcome, gets_report));
-    }
-    if (bookmark_.has_value()) bookmark_->Add(outcome);
-    WriteOut(outcome);
-    ShowProgress();
-  }
-
-  void ShowProgress() {
-    const SeedRange& seeds = *options_.seeds;
-    const std::string of_all = seeds.last == kLastOfEndlessSweep ? "" : Concat(" of ", seeds.last - seeds.first + 1);
-    progress_.ShowOrLog(
-        absl::StrFormat("%d%s seeds, %.0f per hour, %s", report_.count(), of_all, SeedsAnHour(), report_.Progress()));
-  }
-
-  void WriteOut(const SweepOutcome& outcome) {
-    if (out_ == nullptr) return;
-    const std::string line = ToJsonLine(outcome);
-    if (std::fwrite(line.data(), 1, line.size(), out_) == line.size() && std::fflush(out_) == 0) return;
-    console_.Complain(Concat(FileError("write", options_.out, errno).message(), "; the sweep continues without it."));
-    std::fclose(std::exchange(out_, nullptr));
-  }
-
-  double SeedsAnHour() const {
-    const double seconds = std::chrono::duration<double>(Clock::now() - start_).count();
-    return seconds > 0 ? 3600 * static_cast<double>(report_.count() - done_.size()) / seconds : 0;
-  }
-
-  // The first failure is what `gyre explain` explains next. Invalid runs come first, since only they can be shrunk.
-  void PointToFirstFailure() {
-    const std::string& store = options_.place.store;
-    if (!first_stored_.has_value() || options_.batch.has_value()) return;
-    if (!first_stored_->first.first) end_.first_invalid = first_stored_->second;
-    if (!PointLatest(store, first_stored_->second).ok() || (options_.shrink && !end_.first_invalid.empty())) return;
-    const std::string named = store == StoreOptions().store ? "" : Concat(" ", ShellWord(LatestIn(store)));
-    const std::string seed = ToString(Seed{first_stored_->first.second, runs_.varies()});
-    console_.Print(Concat("\nExplain seed ", seed, ": ", ProgramName(), " explain", named, "\n"));
-  }
-
-  absl::Status WriteReports() {
-    absl::Status status;
-    if (!options_.report.junit.empty()) {
-      status = WriteFileAtomically(options_.report.junit, report_.JUnit(options_.run.config.workload, options_.redact));
-    }
-    if (!options_.exercised.empty()) {
-      status.Update(WriteFileAtomically(options_.exercised, report_.coverage().ToJson().Dump() + "\n"));
-    }
-    return status;
-  }
-
-  void ReportSeedsLeft() {
-    const SeedRange& seeds = *options_.seeds;
-    const uint64_t all = seeds.last - seeds.first + 1;
-    const bool is_endless = seeds.last == kLastOfEndlessSweep;
-    end_.seeds = Json::ObjectOf({{"first", seeds.first},
-                                 {"finished", report_.count()},
-                                 {"left_out", is_endless ? Json() : Json(all - report_.count())}});
-    if (bookmark_.has_value()) bookmark_->Write();
-    if (!lacks_time_) return;
-    console_.Print(Concat("\nThe time budget ran out.",
-                          is_endless ? "" : Concat(" It left out ", all - report_.count(), " of ", all, " seeds."),
-                          "\n"));
-  }
-
-  ExitStatus End(const absl::Status& failure) {
-    pool_.KillAll();
-    places_.clear();
-    progress_.Clear();
-    ExitStatus status = report_.status();
-    if (!failure.ok()) {
-      console_.Complain(failure);
-      status = Worst(status, ExitStatus::kUsage);
-    }
-    if (Interrupted()) {
-      console_.Complain("Interrupted: the summary covers only the seeds that finished.");
-      status = Worst(status, StatusOfInterrupt());
-    }
-    console_.Print(report_.Summary());
-    if (absl::Status written = ReportLines(lines_, options_.run.config, options_.coverage, console_); !written.ok()) {
-      status = Worst(status, Refuse(written, console_));
-    }
-    PointToFirstFailure();
-    // The hint of an unknown seed suspects the setup, which a valid seed has shown to work.
-    console_.Print(hint_.empty() && !has_valid_seed_ ? hint_of_undone_ : hint_);
-    if (!done_.empty() && options_.engine == "local") {
-      console_.Print(Concat("\n", done_.size(), " of these were already done.\n"));
-    }
-    if (report_.count() - done_.size() >= kManySeeds) {
-      console_.Print(absl::StrFormat("\n%.0f seeds per hour\n", SeedsAnHour()));
-    }
-    if (const std::string advice = start_advice_.Text(options_); !advice.empty()) console_.Complain(advice);
-    ReportSeedsLeft();
-    if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(options_.run.config.workload));
-    if (out_ != nullptr) std::fclose(out_);
-    if (const absl::Status written = WriteReports(); !written.ok()) status = Worst(status, Refuse(written, console_));
-    return status;
-  }
-
-  using Clock = std::chrono::steady_clock;
-
-  SweepOptions options_;
-  const Words& words_;
-  bool lacks_time_ = false;  // the time budget left seeds out
-  const VariedRuns& runs_;
-  const KnownFailures& known_;
-  uint64_t known_count_ = 0;  // of seeds with a known failure
-  std::optional<SweepBookmark> bookmark_;
-  const std::optional<OldVersion>& old_;
-  const Console& console_;
-  StatusLine progress_{console_};
-  const Clock::time_point start_ = Clock::now();
-  ProgramFiles program_;
-  ProgramFiles old_program_;  // of --against
-  ReadFiles read_files_;
-  std::unique_ptr<SweepDb> db_;
-  std::unique_ptr<SweepRecord> record_;
-  std::set<uint64_t> done_;  // seeds that had ended before
-  SweepReport report_;
-  SweepEnd end_;
-  LineReport lines_{!options_.coverage.empty()};
-  // The first failure: whether it is not invalid, its seed, and its directory.
-  std::optional<std::pair<std::pair<bool, uint64_t>, std::string>> first_stored_;
-  std::map<uint64_t, Place> places_;  // of the runs under way, by seed
-  std::map<uint64_t, WorkerPool::Ended> ended_;  // by seed, as long as an earlier one still runs
-  std::string hint_;  // of the first failure that has one
-  std::string hint_of_undone_;
-  bool has_valid_seed_ = false;
-  SavedStart saved_start_;  // only in the child that runs a block, and in its children
-  StartAdvice start_advice_;
-  SeedLimit seed_limit_;
-  bool storing_ = true;
-  FILE* out_ = nullptr;
-  WorkerPool pool_;
-};
+const Subcommand<SweepCommandOptions> kSweepCommand(
+    {.name = "sweep",
+     .words = "[NAME] [options] [-- ARGS]",
+     .summary = "Test many seeds in parallel",
+     .about = "Tests many seeds, one simulation per core, and stores each failure. The options come from the command "
+              "line, or from the test NAME in gyre.toml.\n\n"
+              "Without a NAME or a program, it takes the test `default` through all steps: it runs once without "
+              "faults, sweeps until the first new failure, shrinks and explains that failure, and saves it in seeds/.",
+     .example = "gyre new python workload && gyre sweep\n"
+                "gyre sweep --compose compose.yaml --nemesis partition --seeds 1-100",
+     .checks_words = false,
+     .main_options = "workload serve compose bin client node-count nemesis time-limit seeds time-budget shrink json"},
+    RunSweep, OtherHelp);
 
 }  // namespace
-
-SweepEnd SweepSeeds(const CommandLine<SweepOptions>& line, const VariedRuns& runs, const KnownFailures& known,
-                    const std::optional<OldVersion>& old, bool resumes, const Console& console) {
-  return Sweep(line.options, line.typed, runs, known, old, console).RunAll(resumes);
-}
-
 }  // namespace gyre

@@ -17,7 +17,6 @@
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/resolve/provenance.h"
-#include "tools/run/fault_schedule.h"
 #include "tools/run/seed_range.h"
 #include "tools/search/bisector.h"
 #include "tools/search/chance.h"
@@ -103,13 +102,6 @@ class Zoo {
   }
 
  private:
-  static RunConfig Seeded(const ZooRow& row, uint64_t seed) {
-    RunConfig config = row.config;
-    config.seed = seed;
-    ScheduleFaults(&config);
-    return config;
-  }
-
   std::string NameOfSet(size_t i) const { return options_.measure[i].empty() ? "(defaults)" : options_.measure[i]; }
 
   // The processor time of a conviction; 0 if there was none. A right node must have no failure.
@@ -136,7 +128,7 @@ class Zoo {
     const auto start = Trials::Clock::now();
     Trials trials(options_.search.pool, Trials::Clock::time_point::max());
     const std::optional<size_t> wrong = trials.First(
-        count, [&](size_t i) { return Seeded(row, seeds_.first + i); },
+        count, [&](size_t i) { return row.test->At({seeds_.first + i}); },
         [](const Trial& run) { return run.summary.valid != Validity::kValid; });
     const bool all_ran = trials.runs() == count;
     const bool acquitted = all_ran && trials.failure().ok() && !wrong.has_value();
@@ -167,7 +159,7 @@ class Zoo {
       Trials trials(options_.search);
       const auto start = Trials::Clock::now();
       const std::optional<size_t> found = trials.First(
-          count, [&](size_t i) { return Seeded(row, from + i); },
+          count, [&](size_t i) { return row.test->At({from + i}); },
           [&](const Trial& run) { return IsExpected(row, run.summary); });
       if (round == 0) seconds = Since(start);
       if (!found.has_value()) {
@@ -195,7 +187,7 @@ class Zoo {
   std::string Search(const ZooRow& row, uint64_t seed) {
     Trials shrinking(options_.search);
     auto start = Trials::Clock::now();
-    RunConfig config = Seeded(row, seed);
+    RunConfig config = row.test->At({seed});
     if (config.awaits_episodes) {
       const absl::StatusOr<RunResult> run = gyre::Run(config, {});
       if (!run.ok()) return Concat("not shrunk: ", run.status().message());

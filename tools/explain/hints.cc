@@ -180,7 +180,7 @@ std::string HintOfTimeouts(const RunConfig& config, const RunResult& result) {
 
 }  // namespace
 
-std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory) {
+std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory, bool has_report) {
   if (std::string hint = HintOfLateSetup(config, result.simulation); !hint.empty()) return hint;
   if (result.valid == Validity::kValid) {
     return HintOfCalmRun(config, result.simulation) + HintOfSkippedEnding(config, result.simulation.history) +
@@ -195,7 +195,7 @@ std::string HintFor(const RunConfig& config, const RunResult& result, const std:
     if (hint.empty() && ServerNames(config.nodes).size() > 1) hint = WhyPeersRefuse(refusal);
     if (!hint.empty()) return Concat("Hint: ", EscapeForTerminal(hint), "\n");
   }
-  if (const CodeEvent* crash = FatalCrashOf(result)) return Concat(CrashText(*crash), "\n\n");
+  if (const CodeEvent* crash = FatalCrashOf(result)) return has_report ? "" : Concat(CrashText(*crash), "\n\n");
   return LogOfStuckStart(result.simulation, directory) + HintOfTimeouts(config, result);
 }
 

@@ -9,6 +9,8 @@
 namespace gyre {
 
 // Returns a "Hint: ..." line, or "". `directory` has the nodes' logs, and is empty if they were not kept.
-std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory);
+// Without `has_report`, the hint may instead quote a crash, which a report would show.
+std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory,
+                    bool has_report = false);
 
 }  // namespace gyre

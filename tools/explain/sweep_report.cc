@@ -8,6 +8,7 @@
 #include "absl/strings/strip.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
 #include "tools/base/console.h"
 #include "tools/base/plural.h"
 #include "tools/base/xml.h"
@@ -200,6 +201,12 @@ std::string SweepReport::GithubAnnotations(const std::string& workload) const {
                   "::", WorkflowData(text, false), "\n");
   }
   return out;
+}
+
+absl::Status SweepReport::WriteForCi(const ReportOptions& options, const std::string& workload, bool is_redacted,
+                                     const Console& console) const {
+  if (!options.ci.empty()) console.PrintRaw(GithubAnnotations(workload));
+  return options.junit.empty() ? absl::OkStatus() : WriteFileAtomically(options.junit, JUnit(workload, is_redacted));
 }
 
 std::string SweepReport::JUnit(const std::string& workload, bool is_redacted) const {

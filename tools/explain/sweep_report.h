@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/rules.h"
+#include "tools/base/console.h"
 #include "tools/base/exit_status.h"
 #include "tools/base/option.h"
 #include "tools/explain/sweep_coverage.h"
@@ -49,6 +50,9 @@ class SweepReport {
   std::string GithubAnnotations(const std::string& workload) const;
   // A JUnit report: a test case for each seed. REQUIRES: keep_all.
   std::string JUnit(const std::string& workload, bool is_redacted = false) const;
+  // Prints the annotations and writes the JUnit report, if `options` ask for them.
+  absl::Status WriteForCi(const ReportOptions& options, const std::string& workload, bool is_redacted,
+                          const Console& console) const;
 
  private:
   struct Group {

@@ -170,6 +170,11 @@ size_t CountedNodes(const RunConfig& run) {
   return (run.workload == kCommandsWorkload && !has_test ? ServerNames(run.nodes) : AskedNodes(run)).size();
 }
 
+void SetConcurrency(RunOptions* options) {
+  const uint64_t clients = ClientsOf(options->concurrency, CountedNodes(options->config));
+  options->config.concurrency = static_cast<uint32_t>(std::min<uint64_t>(clients, UINT32_MAX));
+}
+
 // Gives nodes the programs of --node NAMES=COMMAND, as they were typed.
 absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
   for (const std::string& text : options.node) {
@@ -316,7 +321,7 @@ bool NeedsEpisodes(const RunConfig& run) {
 // given. Many races between messages need some latency. Maelstrom has none, and its own times between faults.
 void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& given, RunConfig* run) {
   const auto is_given = [&](const char* name) { return std::find(given.begin(), given.end(), name) != given.end(); };
-  if (!is_given("nemesis-schedule") && NeedsEpisodes(asked)) run->nemesis_schedule = kEpisodes;
+  if (!is_given("nemesis-schedule")) run->nemesis_schedule = NeedsEpisodes(asked) ? kEpisodes : kTimetable;
   const bool has_time_limit = is_given("time-limit") || asked.time_limit != RunConfig().time_limit;
   const bool may_extend = !has_time_limit && !asked.nemesis.faults.empty() && asked.parity.empty();
   if (!is_given("longest-outage") && may_extend && PacesAllClients(asked)) run->longest_outage = kDefaultLongestOutage;
@@ -354,22 +359,23 @@ absl::Status CheckConcurrencyText(const std::string& text) {
       Concat("'", text, "' is not a number of clients, such as 10, or 4n for four per node"));
 }
 
-absl::Status SetOptions(const Words& words, RunConfig* config) {
-  Described<RunConfig> described;
-  described.value = *config;
-  for (size_t i = 0; i + 1 < words.size(); i += 2) {
-    const std::string name = words[i].substr(2);
-    if (name == "concurrency") {
-      described.value.concurrency = static_cast<uint32_t>(ClientsOf(words[i + 1], CountedNodes(*config)));
-      continue;
-    }
-    const auto entry = std::find_if(described.entries().begin(), described.entries().end(),
-                                    [&](const OptionEntry& each) { return each.spec.name == name; });
-    CHECK_THAT(entry != described.entries().end(), name);
-    if (absl::Status status = entry->read({words[i + 1]}); !status.ok()) return status;
-  }
-  *config = std::move(described.value);
-  return absl::OkStatus();
+std::optional<OptionRole> RoleOf(std::string_view option) {
+  const OptionSpec* const spec = FindOption(EntriesOf<RunOptions>(), option);
+  return spec == nullptr ? std::nullopt : std::optional(spec->role);
+}
+
+absl::StatusOr<RunConfig> WithSettings(const RunConfig& config, const std::vector<std::string>& given,
+                                       std::string_view command, const Settings& more) {
+  Described<RunOptions> described;
+  RunConfig& run = described.value.config = config;
+  OtherWords words;
+  if (absl::Status status = ReadSettings(command, described.entries(), more, &words); !status.ok()) return status;
+  if (std::ranges::count(words.given, "concurrency") > 0) SetConcurrency(&described.value);
+  words.given.insert(words.given.end(), given.begin(), given.end());
+  SetDefaultsFor(run, words.given, &run);
+  // The two defaults that a drawn option does not change.
+  std::tie(run.init_timeout, run.longest_outage) = std::tie(config.init_timeout, config.longest_outage);
+  return std::move(run);
 }
 
 RunConfig DefaultsOf(const RunConfig& run) {
@@ -407,10 +413,6 @@ absl::StatusOr<std::string> ResolveBin(const std::string& bin, std::string_view 
 
 absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::string& store) {
   RunConfig& run = options->config;
-  if (!words->positional.empty()) {
-    return absl::InvalidArgumentError(Concat("Unexpected '", EscapeForTerminal(words->positional[0]),
-                                             "': the program's arguments go after --, at the end."));
-  }
   if (absl::Status status = ResolveFiles(options); !status.ok()) return status;
   run.program.args = words->program_arguments;
   const std::vector<std::string> named_faults = run.nemesis.faults;
@@ -433,8 +435,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (!has_containers && (!options->adapter.empty() || !options->images.empty())) {
     return absl::InvalidArgumentError("--adapter and --images need --compose FILE.");
   }
-  const uint64_t clients = ClientsOf(options->concurrency, CountedNodes(run));
-  run.concurrency = static_cast<uint32_t>(std::min<uint64_t>(clients, UINT32_MAX));
+  SetConcurrency(options);
   if (!has_containers || !options->env.empty()) {
     absl::StatusOr<Environment> environment = NodeEnvironment(options->env);
     if (!environment.ok()) return environment.status();

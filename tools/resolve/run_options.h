@@ -117,10 +117,11 @@ struct RunOptions {
                                                         .help = "Version to start with, for --nemesis upgrade",
                                                         .page = HelpPage::kFaults,
                                                         .role = OptionRole::kFault});
-  bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
-                                                  .help = "Run each seed twice, and compare the two runs"});
   MaelstromOptions maelstrom;
 };
+
+// Returns nullopt for an option that does not belong to RunOptions.
+std::optional<OptionRole> RoleOf(std::string_view option);
 
 // Completes `options->config` from the other options and words: nodes, clients, the program's path, the environment.
 // Adds notes on options that have no effect. `store`: where runs are kept. Errors are one sentence.
@@ -133,9 +134,10 @@ absl::StatusOr<std::string> ResolveBin(const std::string& bin, std::string_view 
 // What `gyre COMMAND -w WORKLOAD --help` prints of a workload that has options of its own; empty when it has none.
 std::string WorkloadHelp(std::string_view command, std::string_view workload);
 
-// Changes a resolved run as if `words` had been typed last. REQUIRES: they are pairs such as "--latency", "5", and each
-// is --concurrency or an option of RunConfig that nothing else is derived from.
-absl::Status SetOptions(const Words& words, RunConfig* config);
+// Changes a resolved run as if `more` had been typed last, including the defaults that follow from it. `given` names
+// the options that the run was resolved with. REQUIRES: `more` changes neither the nodes nor the files.
+absl::StatusOr<RunConfig> WithSettings(const RunConfig& config, const std::vector<std::string>& given,
+                                       std::string_view command, const Settings& more);
 
 // A run of which a command line like that of `run` names no option that has a default.
 RunConfig DefaultsOf(const RunConfig& run);

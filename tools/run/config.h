@@ -56,7 +56,8 @@ struct Provenance {
   std::string episodes_digest;        // of the faults that episodes chose; shows whether a search has changed them
 };
 
-// The test that found a run. It does not affect the run. A replay takes fresh seeds from it (tools/cli/saved_test.h).
+// The test that found a run. It does not affect the run. A replay takes fresh seeds from it
+// (tools/workflow/saved_test.h).
 struct FoundBy {
   std::string test = {};                // in gyre.toml; empty: `words` have everything
   std::vector<std::string> words = {};  // the typed options that decide a run, without the seed

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "tools/search/sweep/varied_runs.h"
-
 namespace gyre {
 namespace {
 
@@ -34,12 +32,12 @@ double Chance::high() const {
 }
 
 absl::StatusOr<Chance> MeasureChance(const ZooRow& row, const Words& options, const SeedRange& seeds, Trials* trials) {
-  const absl::StatusOr<VariedRuns> runs = VariedRuns::Parse(AppendOptions(row.words, options));
-  if (!runs.ok()) return runs.status();
+  const absl::StatusOr<ResolvedTest> test = ResolveWords(row.test->spec(), options);
+  if (absl::Status status = test.ok() ? test->CheckRanges() : test.status(); !status.ok()) return status;
   Chance chance;
   for (uint64_t first = seeds.first; !trials->stopped() && chance.failures < kEnoughFailures;) {
     const uint64_t count = std::min(kBatch, seeds.last - first + 1);
-    for (const auto& [number, trial] : trials->All(count, [&](size_t i) { return runs->At(first + i); })) {
+    for (const auto& [number, trial] : trials->All(count, [&](size_t i) { return test->At({first + i, true}); })) {
       const RunSummary& run = trial.summary;
       ++chance.runs;
       if (!(row.anomalies.empty() ? run.valid == Validity::kInvalid : IsExpected(row, run))) continue;

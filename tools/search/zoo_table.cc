@@ -8,6 +8,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "tools/resolve/run_options.h"
+#include "tools/search/sweep/sweep_options.h"
 
 namespace gyre {
 namespace {
@@ -35,13 +36,6 @@ Words TestOf(const std::string& options, const std::string& command) {
   return words;
 }
 
-absl::StatusOr<RunConfig> ConfigOf(const Words& words) {
-  absl::StatusOr<CommandLine<RunOptions>> line = ParseCommandLine<RunOptions>("test", words);
-  if (!line.ok()) return line.status();
-  if (absl::Status status = ResolveRun(&*line, &line->options); !status.ok()) return status;
-  return std::move(line->options.config);
-}
-
 // "cpp-raft votes-twice" of "build/tests/nodes/cpp-raft --bug votes-twice".
 std::string NameOf(const std::string& command) {
   std::string name;
@@ -53,6 +47,15 @@ std::string NameOf(const std::string& command) {
 }
 
 }  // namespace
+
+absl::StatusOr<ResolvedTest> ResolveWords(const TestSpec& spec, const Words& words) {
+  const absl::StatusOr<CommandLine<SweepCommandOptions>> line = ParseCommandLine<SweepCommandOptions>("sweep", words);
+  if (!line.ok()) return line.status();
+  if (!line->positional.empty()) return UnexpectedWord(line->positional[0]);
+  TestSpec whole = spec.With(line->settings);
+  if (line->has_program_arguments) whole.arguments = line->program_arguments;
+  return ResolvedTest::Of(whole);
+}
 
 bool IsExpected(const ZooRow& row, const RunSummary& run) {
   return run.valid == Validity::kInvalid &&
@@ -87,14 +90,13 @@ absl::StatusOr<std::vector<ZooRow>> ParseZoo(std::string_view text, std::string_
       row.what = fields[5];
     }
     if (row.name.empty()) return Wrong(file, number, "no program");
-    row.words = TestOf(options[row.group], fields[2]);
-    absl::StatusOr<RunConfig> config = ConfigOf(row.words);
-    if (config.status().code() == absl::StatusCode::kNotFound) {
+    absl::StatusOr<ResolvedTest> test = ResolveWords({}, TestOf(options[row.group], fields[2]));
+    if (absl::IsNotFound(test.status())) {
       missing->push_back(row.name);
       continue;
     }
-    if (!config.ok()) return Wrong(file, number, ToStd(config.status().message()));
-    row.config = *std::move(config);
+    if (!test.ok()) return Wrong(file, number, ToStd(test.status().message()));
+    row.test = *std::move(test);
     rows.push_back(std::move(row));
   }
   return rows;

@@ -40,13 +40,13 @@ uint64_t DefaultBatch(const SeedRange& seeds, uint64_t block) {
 
 class Elsewhere {
  public:
-  Elsewhere(const SweepOptions& options, const Words& words, const Console& console)
-      : options_(options),
-        words_(words),
+  Elsewhere(const ResolvedSweep& sweep, const Console& console)
+      : options_(sweep.options),
+        test_(sweep.test),
         console_(console),
-        seeds_(*options.seeds),
-        batch_(options.batch.value_or(DefaultBatch(seeds_, options.run.config.seeds_per_start))),
-        directory_(std::filesystem::absolute(options.db + ".parts").string()) {}
+        seeds_(*options_.seeds),
+        batch_(options_.batch.value_or(DefaultBatch(seeds_, test_.config().seeds_per_start))),
+        directory_(std::filesystem::absolute(options_.db + ".parts").string()) {}
 
   absl::Status Do() {
     std::error_code error;
@@ -84,7 +84,7 @@ class Elsewhere {
       if (absl::Status status = Take(PartOf(job), **db); !status.ok()) return status;
     }
     SweepReport report(false);
-    report.coverage().Expect(PossibleFaults(options_.run.config));
+    report.coverage().Expect(PossibleFaults(test_.config()));
     const absl::Status read = (*db)->ForEach([&](const SweepOutcome& outcome) {
       if (outcome.seed < seeds_.first || outcome.seed > seeds_.last) return;
       report.Add(outcome);
@@ -127,7 +127,7 @@ class Elsewhere {
     std::string text;
     const char* path = std::getenv("PATH");
     if (path != nullptr) text += Concat(" ", SingleQuoted(Concat("PATH=", path)));
-    for (const auto& [name, value] : options_.run.config.program.env) {
+    for (const auto& [name, value] : test_.config().program.env) {
       const char* here = std::getenv(name.c_str());
       if (name != "PATH" && here != nullptr && value == here) {
         text += Concat(" ", SingleQuoted(Concat(name, "=", value)));
@@ -139,7 +139,14 @@ class Elsewhere {
   // A script that does the job whose number it is given. In a file, the command passes unchanged through the engines
   // and the shells on the way.
   absl::Status WriteScript() const {
-    const Words words = AppendOptions(words_, {"--engine", "local", "--batch", Concat(batch_), "--jobs", "1"});
+    // Jobs that start in different hours must agree on --date now, and must not rebuild a program that others run.
+    Settings job;
+    const std::optional<Date>& date = test_.config().date;
+    if (date.has_value()) job.push_back(OptionSetting::Of("date", ShowOption({}, *date).AsString()));
+    if (!test_.spec().ValuesOf("prepare").empty()) job.push_back(OptionSetting::Of("prepare", "true"));
+    job.insert(job.end(), {OptionSetting::Of("engine", "local"), OptionSetting::Of("batch", Concat(batch_)),
+                           OptionSetting::Of("jobs", "1")});
+    const Words words = test_.spec().With(job).ToWords();
     const auto dashes = std::find(words.begin(), words.end(), "--");
     std::string text = Concat("#!/bin/sh\nexec env JOB_COMPLETION_INDEX=\"$1\"", Variables(), " ",
                               SingleQuoted(std::filesystem::read_symlink("/proc/self/exe").string()), " sweep");
@@ -216,7 +223,7 @@ class Elsewhere {
   using Clock = std::chrono::steady_clock;
 
   const SweepOptions& options_;
-  const Words& words_;
+  const ResolvedTest& test_;
   const Console& console_;
   const SeedRange seeds_;
   const uint64_t batch_;
@@ -248,12 +255,12 @@ absl::StatusOr<SeedRange> PartOf(const SeedRange& seeds, uint64_t batch) {
       "--batch: set JOB_COMPLETION_INDEX or SLURM_ARRAY_TASK_ID to select a batch of seeds.");
 }
 
-absl::Status SweepElsewhere(const SweepOptions& options, const Words& words, const Console& console) {
-  CHECK(options.seeds.has_value() && options.engine != "local");
-  if (options.db.empty()) {
+absl::Status SweepElsewhere(const ResolvedSweep& sweep, const Console& console) {
+  CHECK(sweep.options.engine != "local");
+  if (sweep.options.db.empty()) {
     return absl::InvalidArgumentError("--engine: a results file is required. Give one with --db.");
   }
-  return Elsewhere(options, words, console).Do();
+  return Elsewhere(sweep, console).Do();
 }
 
 }  // namespace gyre

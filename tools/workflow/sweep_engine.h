@@ -5,14 +5,14 @@
 
 #include "absl/status/status.h"
 #include "tools/base/console.h"
-#include "tools/search/sweep/sweep_options.h"
+#include "tools/workflow/resolved_sweep.h"
 
 namespace gyre {
 
-// Does the seeds of the sweep that `words` ask for and that its results file does not have, and puts them there. Jobs
+// Does the seeds of the sweep that its results file does not have, and puts them there. Jobs
 // that fail, or end without all of their seeds, are done again, a few times. Ctrl-C cancels the jobs and keeps what
-// they have. Errors say what is missing. REQUIRES: the options have seeds, and an engine that is not the local one.
-absl::Status SweepElsewhere(const SweepOptions& options, const Words& words, const Console& console);
+// they have. Errors say what is missing. REQUIRES: the engine is not the local one.
+absl::Status SweepElsewhere(const ResolvedSweep& sweep, const Console& console);
 
 // The part of `seeds` that this job of an array is to do. Errors say what is missing.
 absl::StatusOr<SeedRange> PartOf(const SeedRange& seeds, uint64_t batch);

@@ -12,9 +12,8 @@
 
 namespace gyre {
 
-SweepSubject SubjectOf(const SweepOptions& options, const std::vector<std::string>& words, std::string program,
-                       bool varies) {
-  RunConfig other = options.run.config;  // all but the program
+SweepSubject SubjectOf(const ResolvedTest& test, const SeedRange& seeds, std::string program) {
+  RunConfig other = test.config();  // all but the program
   other.seed = 0;
   other.project.clear();
   other.program.bin.clear();
@@ -23,14 +22,14 @@ SweepSubject SubjectOf(const SweepOptions& options, const std::vector<std::strin
   for (NodeConfig& node : other.nodes) {
     if (node.container.has_value()) node.container->digest.clear();
   }
-  const auto& [vary, fixed, swarm] = options.variation;
+  const auto& [vary, fixed, swarm] = test.variation();
   const std::string drawn = Concat(absl::StrJoin(vary, ","), swarm ? " swarm" : "", fixed ? "" : " varied");
   return {.workload = other.workload,
           .program = std::move(program),
           .settings = DigestOf(Concat(ConfigToJson(other).Dump(), drawn, " ", kRules)).Hex(),
-          .command = PrintedCommand(options.run.config).AddGyre("sweep").Add(words).Text(),
-          .seeds = *options.seeds,
-          .varies = varies ? SettingsDigest(options.run.config) : ""};
+          .command = PrintedCommand(test.config()).AddGyre("sweep").Add(test.spec().ToWords()).Text(),
+          .seeds = seeds,
+          .varies = test.varies() ? SettingsDigest(test.config()) : ""};
 }
 
 }  // namespace gyre

@@ -2,15 +2,12 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "tools/search/sweep/record.h"
-#include "tools/search/sweep/sweep_options.h"
+#include "tools/search/sweep/resolved_test.h"
 
 namespace gyre {
 
-// `words` are the arguments of `gyre sweep`. `varies` says whether seeds draw options.
-SweepSubject SubjectOf(const SweepOptions& options, const std::vector<std::string>& words, std::string program,
-                       bool varies);
+SweepSubject SubjectOf(const ResolvedTest& test, const SeedRange& seeds, std::string program);
 
 }  // namespace gyre

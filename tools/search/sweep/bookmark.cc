@@ -8,8 +8,7 @@
 
 namespace gyre {
 
-SweepBookmark::SweepBookmark(const SweepOptions& options, const std::string& programs) {
-  const FoundBy& by = options.run.config.found_by;
+SweepBookmark::SweepBookmark(const FoundBy& by, const SweepOptions& options, const std::string& programs) {
   const std::string test = Concat(by.directory, "\n", by.test, "\n", absl::StrJoin(by.words, "\n"));
   path_ = Concat(options.place.store, "/", kSweepsDirectory, "/.next-", DigestOf(test).Hex().substr(0, 8));
   version_ = Concat(kRules, " ", by.definition, " ", programs);

@@ -13,7 +13,7 @@ namespace gyre {
 class SweepBookmark {
  public:
   // `programs` is a digest of the tested programs.
-  SweepBookmark(const SweepOptions& options, const std::string& programs);
+  SweepBookmark(const FoundBy& by, const SweepOptions& options, const std::string& programs);
 
   uint64_t next() const { return next_; }
   // The bookmark never moves past a failure that is not saved, so that a second sweep cannot pass by skipping it.

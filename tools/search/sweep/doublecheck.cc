@@ -16,7 +16,7 @@ RunCost CostOf(const RunResult& result) {
 
 bool RunsTwice(const SweepOptions& options, uint64_t seed, RunCost cost) {
   constexpr uint64_t kUncheckedExpensiveSeeds = 19;
-  if (options.run.doublecheck) return true;
+  if (options.doublecheck) return true;
   if (options.doublecheck_ratio.num == 0) return false;
   if (options.doublecheck_ratio.num >= options.doublecheck_ratio.den) return true;
   CHECK(options.seeds.has_value());

@@ -7,10 +7,10 @@
 
 namespace gyre {
 
-absl::Status ResolveSharedStarts(SweepOptions* options, std::vector<std::string>* notes) {
-  uint64_t& size = options->run.config.seeds_per_start;
+absl::Status ResolveSharedStarts(const SweepOptions& options, RunConfig* config, std::vector<std::string>* notes) {
+  uint64_t& size = config->seeds_per_start;
   if (size == 1) return absl::OkStatus();
-  if (!options->coverage.empty()) {
+  if (!options.coverage.empty()) {
     return absl::InvalidArgumentError("--coverage cannot use snapshots; omit --seeds-per-start.");
   }
   if (ProbeSnapshots() != 0) {
@@ -39,7 +39,7 @@ void StartAdvice::Add(const Json& facts) {
   if (!parts[2].AsString().empty() && unshared_++ == 0) first_reason_ = parts[2].AsString();
 }
 
-std::string StartAdvice::Text(const SweepOptions& options) const {
+std::string StartAdvice::Text(const SweepOptions& options, const RunConfig& config) const {
   if (unshared_ > 0) {
     return Concat("--seeds-per-start: ", unshared_, " of ", runs_, " seeds ran without a snapshot, because ",
                   EscapeForTerminal(first_reason_), ".");
@@ -47,7 +47,6 @@ std::string StartAdvice::Text(const SweepOptions& options) const {
   // Below these a shared start saves too little to be worth the loss of variety.
   constexpr uint64_t kSuggested = 8;
   constexpr double kMinStartSeconds = 0.5;
-  const RunConfig& config = options.run.config;
   const bool can_share = config.seeds_per_start == 1 && config.thread_schedule != kLateSchedule &&
                          !config.allow_network && options.coverage.empty() && ProbeSnapshots() == 0;
   const bool is_slow =

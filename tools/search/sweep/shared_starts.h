@@ -11,7 +11,7 @@
 namespace gyre {
 
 // Rejects options that conflict with shared starts. Turns shared starts off if this machine has no snapshots.
-absl::Status ResolveSharedStarts(SweepOptions* options, std::vector<std::string>* notes);
+absl::Status ResolveSharedStarts(const SweepOptions& options, RunConfig* config, std::vector<std::string>* notes);
 
 // Starts the cluster of `config` and saves it, if a snapshot can hold it. Errors are left to the runs that follow.
 void SaveSharedStart(const RunConfig& config, RunSurroundings surroundings, SavedStart* start);
@@ -22,7 +22,7 @@ class StartAdvice {
   static Json FactsOf(const RunResult& result);
   void Add(const Json& facts);
   // A note for the end of the sweep, or empty.
-  std::string Text(const SweepOptions& options) const;
+  std::string Text(const SweepOptions& options, const RunConfig& config) const;
 
  private:
   uint64_t runs_ = 0;

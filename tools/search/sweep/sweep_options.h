@@ -15,26 +15,32 @@
 
 namespace gyre {
 
-// The option of `gyre test` and `gyre sweep` that builds the programs. It is not a part of a run.
-struct BuildOptions {
+// The options that define a test. `gyre test` and `gyre sweep` have them, and a stored run remembers them (FoundBy).
+struct TestOptions {
+  RunOptions run;
+  VariationOptions variation;
   std::string prepare = Option(&prepare, "", {.name = "prepare",
                                               .takes = "COMMAND",
                                               .help = "Shell command to run first, outside the simulation"});
 };
 
-struct SweepOptions {
+// The other options that both commands have.
+struct OutputOptions {
+  StoreOptions place;
+  ReportOptions report;
+  bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
+                                                  .help = "Run each seed twice, and compare the two runs"});
+  bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
+};
+
+struct SweepOptions : OutputOptions {
   // Whether this process runs all seeds of the sweep.
   bool is_whole() const { return engine == "local" && !batch.has_value(); }
 
-  RunOptions run;
-  BuildOptions build;
   JobOptions pool;
-  StoreOptions place;
-  ReportOptions report;
   bool redact = Option(&redact, false, {.name = "redact",
                                         .help = "Quote no output of programs in the JUnit report",
                                         .page = HelpPage::kReports});
-  VariationOptions variation;
   std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
                                                 .takes = "N",
                                                 .help = "Run only this seed",
@@ -47,7 +53,6 @@ struct SweepOptions {
                                                                 .help = "Without --seeds: start at this seed",
                                                                 .page = HelpPage::kSweeps,
                                                                 .max = kBillion - 1});
-  bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
   bool shrink = Option(&shrink, false, {.name = "shrink", .help = "Shrink and explain the first failure"});
   Duration shrink_budget = Option(&shrink_budget, Seconds(60), {.name = "shrink-budget",
                                                                 .takes = "SECONDS",
@@ -110,5 +115,7 @@ struct SweepOptions {
                                                       .min = 1,
                                                       .max = kBillion});
 };
+
+struct SweepCommandOptions : TestOptions, SweepOptions {};
 
 }  // namespace gyre

@@ -1,6 +1,7 @@
 #include "tools/search/sweep/variation.h"
 
 #include <algorithm>
+#include <map>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
@@ -157,14 +158,13 @@ uint64_t DrawSeeds::For(std::string_view option) const {
   return spec != nullptr && spec->affects_start ? start : own;
 }
 
-std::vector<std::string> VaryWords(const std::vector<OptionRange>& ranges, DrawSeeds seeds) {
-  std::vector<std::string> words;
+Settings DrawFromRanges(const std::vector<OptionRange>& ranges, DrawSeeds seeds) {
+  Settings drawn;
   for (const OptionRange& range : ranges) {
     Draw draw(seeds.For(range.name), "vary", Key(range.name).hash());
-    words.push_back(Concat("--", range.name));
-    words.push_back(Decimal(draw.Between(range.low, range.high), range.scale));
+    drawn.push_back(OptionSetting::Of(range.name, Decimal(draw.Between(range.low, range.high), range.scale)));
   }
-  return words;
+  return drawn;
 }
 
 std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vector<std::string>& given,
@@ -192,25 +192,25 @@ std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vecto
   return choices;
 }
 
-std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, DrawSeeds seeds) {
-  std::vector<std::string> words;
+Settings DrawFromChoices(const std::vector<OptionChoice>& choices, DrawSeeds seeds) {
+  std::map<std::string, std::string> values;
   for (const OptionChoice& choice : choices) {
     std::string value = choice.values[IndexOfChoice(choice, seeds)];
     for (const auto& row : kGrowth) {
       const bool is_early = choice.grows && (seeds.own - 1) % kSeedsPerGrowth < row.small_seeds;
       if (is_early && choice.name == row.name && value == row.value) value = row.smaller;
     }
-    if (value != "-") words.insert(words.end(), {Concat("--", choice.name), value});
+    if (value != "-") values[choice.name] = value;
   }
-  const auto has = [&](std::string_view word) { return std::ranges::count(words, word) > 0; };
-  if (const auto interval = std::ranges::find(words, "--nemesis-interval"); has(kEpisodes) || has(kBursts)) {
-    if (interval != words.end()) words.erase(interval, interval + 2);
-  }
+  const auto is = [&](const char* name, const char* value) { return values.contains(name) && values[name] == value; };
+  if (is("nemesis-schedule", kEpisodes) || is("nemesis-schedule", kBursts)) values.erase("nemesis-interval");
   // A race needs two clients of one node.
-  if (has(kBriefSchedule) && has("1n")) *std::ranges::find(words, "1n") = "4n";
+  if (is("thread-schedule", kBriefSchedule) && is("concurrency", "1n")) values["concurrency"] = "4n";
   // Unique values do not contend, so more clients only keep a node observed while requests time out.
-  if (has("unique") && has("--concurrency")) std::ranges::find(words, "--concurrency")[1] = "12n";
-  return words;
+  if (is("kv-load", "unique") && values.contains("concurrency")) values["concurrency"] = "12n";
+  Settings drawn;
+  for (const auto& [name, value] : values) drawn.push_back(OptionSetting::Of(name, value));
+  return drawn;
 }
 
 void TurnOffSome(DrawSeeds seeds, RunConfig* config) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "tools/base/command_line.h"
 #include "tools/run/config.h"
 
 namespace gyre {
@@ -48,8 +49,7 @@ struct DrawSeeds {
   uint64_t seeds_per_start = 1;
 };
 
-// The words of the command line that a seed draws: {"--latency", "57"}.
-std::vector<std::string> VaryWords(const std::vector<OptionRange>& ranges, DrawSeeds seeds);
+Settings DrawFromRanges(const std::vector<OptionRange>& ranges, DrawSeeds seeds);
 
 // An option whose value is drawn from a list, in which "-" stands for the default.
 struct OptionChoice {
@@ -62,7 +62,7 @@ struct OptionChoice {
 // `config`. Options that were given, or have a range, are obeyed.
 std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vector<std::string>& given,
                                        const std::vector<OptionRange>& ranges);
-std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, DrawSeeds seeds);
+Settings DrawFromChoices(const std::vector<OptionChoice>& choices, DrawSeeds seeds);
 
 // Turns off, each with even odds, what troubles a run: each kind of fault, latencies, loss, clients beyond one a node,
 // transactions of more than one operation, thread switches out of turn. The faults are to be planned afterwards.

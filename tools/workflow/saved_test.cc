@@ -1,4 +1,4 @@
-#include "tools/cli/saved_test.h"
+#include "tools/workflow/saved_test.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -15,17 +15,15 @@
 #include "sim/base/file.h"
 #include "sim/base/scoped_fd.h"
 #include "sim/host/manifest.h"
-#include "tools/cli/named_tests.h"
+#include "tools/base/test_file.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/provenance.h"
 #include "tools/resolve/user_command.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/search/changes.h"
 #include "tools/search/node_map.h"
-#include "tools/search/sweep/sweep_options.h"
-#include "tools/search/sweep/varied_runs.h"
 #include "tools/store/seed_file.h"
-#include "tools/store/store.h"
+#include "tools/workflow/named_tests.h"
 
 namespace gyre {
 namespace {
@@ -43,37 +41,26 @@ class TestShell {
   TestShell(const TestShell&) = delete;
   TestShell& operator=(const TestShell&) = delete;
 
-  absl::StatusOr<CommandLine<SweepOptions>> Parse(const FoundBy& by) const {
-    if (!is_there_)
-      return absl::NotFoundError(Concat("The test's directory ", EscapeForTerminal(by.directory), " does not exist."));
-    Words words = by.words;
-    if (!by.test.empty()) words.insert(words.begin(), by.test);
-    absl::StatusOr<CommandLine<SweepOptions>> line = ParseCommandLine<SweepOptions>("sweep", words);
-    if (!line.ok() || by.test.empty()) return line;
-    const absl::StatusOr<Words> whole = WordsOfNamedTest("sweep", *line, &line->notes);
-    if (!whole.ok()) {
-      return absl::FailedPreconditionError(Concat(
-          whole.status().message(), " If the test has a new name, run `gyre save --update FILE --rename OLD=NEW`."));
-    }
-    return ParseCommandLine<SweepOptions>("sweep", by.without_faults ? WithoutFaultOptions(*whole) : *whole);
+  absl::StatusOr<TestSpec> Find(const FoundBy& by) const {
+    if (is_there_) return SpecOf(by);
+    return absl::NotFoundError(Concat("The test's directory ", EscapeForTerminal(by.directory), " does not exist."));
   }
 
-  absl::StatusOr<CommandLine<SweepOptions>> Resolve(const RunConfig& saved) {
+  absl::StatusOr<ResolvedTest> Resolve(const RunConfig& saved) {
     FoundBy by = saved.found_by;
     for (std::string& word : by.words) word = saved.relocation.ToReal(word);
-    absl::StatusOr<CommandLine<SweepOptions>> line = Parse(by);
-    if (!line.ok()) return line;
+    const absl::StatusOr<TestSpec> spec = Find(by);
+    if (!spec.ok()) return spec.status();
     for (const std::string& text : saved.input_variables) {
       if (const size_t equals = text.find('='); equals != std::string::npos)
         Set(text.substr(0, equals), text.substr(equals + 1));
     }
     for (const Program* program : ProgramsOf(saved)) {
       for (const auto& [name, value] : program->env) {
-        if (std::ranges::count(line->options.run.env, name) > 0) Set(name, value);
+        if (std::ranges::count(spec->ValuesOf("env"), name) > 0) Set(name, value);
       }
     }
-    const absl::Status status = ResolveRun(&*line, &line->options.run, line->options.place.store);
-    return status.ok() ? line : status;
+    return ResolvedTest::Of(*spec);
   }
 
  private:
@@ -93,13 +80,12 @@ absl::StatusOr<std::pair<std::string, std::string>> PreparationOf(const RunConfi
   if (const std::string command = PrepareCommandOf(config); !command.empty())
     return std::pair(TestDirectoryOf(config), command);
   const FoundBy& by = config.found_by;
-  const absl::StatusOr<CommandLine<SweepOptions>> line = TestShell(by.directory).Parse(by);
-  if (!line.ok() && !by.test.empty()) return line.status();
-  if (line.ok() && (!by.test.empty() || !line->options.build.prepare.empty()))
-    return std::pair(by.directory, line->options.build.prepare);
-  const absl::StatusOr<std::string> command = PrepareCommandOfDefaultTest();
-  if (!command.ok()) return command.status();
-  return std::pair(std::string("."), *command);
+  const absl::StatusOr<TestSpec> spec = TestShell(by.directory).Find(by);
+  if (!spec.ok() && !by.test.empty()) return spec.status();
+  if (spec.ok() && (!by.test.empty() || !PrepareCommandOf(*spec).empty()))
+    return std::pair(by.directory, PrepareCommandOf(*spec));
+  if (const auto tests = NamedTests("sweep"); !tests.ok() && Exists(kTestFile)) return tests.status();
+  return std::pair(std::string("."), PrepareCommandOf(SpecOf({.test = kDefaultTest}).value_or(TestSpec())));
 }
 
 // Containers have their own way to be current (ConfigOfReplay).
@@ -136,9 +122,9 @@ absl::Status FollowTest(const Recorded& recorded, RunConfig* config, bool* follo
   // A stored run is exact as long as its test is unchanged, and it outlives its test.
   if (!recorded.store.empty() && (now == before || now.empty() || before.empty())) return absl::OkStatus();
   if (ProgramsOf(*config).empty() && (now == before || before.empty())) return absl::OkStatus();
-  absl::StatusOr<CommandLine<SweepOptions>> line = shell.Resolve(*config);
-  if (!line.ok()) return line.status();
-  RunConfig& current = line->options.run.config;
+  const absl::StatusOr<ResolvedTest> test = shell.Resolve(*config);
+  if (!test.ok()) return test.status();
+  RunConfig current = test->config();
   for (NodeConfig& node : current.nodes) KeepNeededVariables(*config, &node);
   const size_t faults = config->faults.size();
   CopyPrograms(current, config);
@@ -174,16 +160,6 @@ void MoveDatePastEdits(const RunRecord& record, RunConfig* config, std::vector<s
                           ShowOption({}, moved).AsString(), ". --as-recorded keeps the date."));
 }
 
-// The old checkout need not have the clients or the fault file.
-void KeepOnlyServers(RunOptions* options) {
-  const bool serves = !options->serve.empty() || !options->service.empty();
-  options->config.workload = serves ? kCommandsWorkload : "echo";
-  options->client = serves ? Words{"true"} : Words();
-  options->config.nemesis = RunConfig().nemesis;
-  options->faults.clear();
-  options->upgrade_from.clear();
-}
-
 RunConfig UnshrunkRunOf(RunConfig config, uint64_t seed) {
   constexpr Duration kShortestRun = Seconds(20);  // that leaves room for faults
   config.seed = seed;
@@ -199,17 +175,17 @@ RunConfig UnshrunkRunOf(RunConfig config, uint64_t seed) {
   return config;
 }
 
-absl::StatusOr<CommandLine<SweepOptions>> ResolveRuns(const RunConfig& replay, const StackOfReplay& stack,
-                                                      TestShell* shell) {
+absl::StatusOr<ResolvedTest> TestOfReplay(const RunConfig& replay, const StackOfReplay& stack, TestShell* shell) {
   if (!replay.pack.empty() || stack.is_recorded) return absl::NotFoundError("");
-  absl::StatusOr<CommandLine<SweepOptions>> line = shell->Resolve(replay);
-  if (!line.ok()) return line.status();
-  RunConfig& config = line->options.run.config;
-  absl::StatusOr<RunConfig> current = stack.archives.empty() ? config : ConfigOfReplay(config, stack, &line->notes);
-  if (!current.ok()) return current.status();
-  config = *std::move(current);
-  config.seeds_per_start = replay.seeds_per_start;
-  return line;
+  absl::StatusOr<ResolvedTest> test = shell->Resolve(replay);
+  if (!test.ok()) return test;
+  std::vector<std::string> notes;  // the replay has printed them
+  absl::StatusOr<RunConfig> config =
+      stack.archives.empty() ? test->config() : ConfigOfReplay(test->config(), stack, &notes);
+  if (!config.ok()) return config.status();
+  config->seeds_per_start = replay.seeds_per_start;
+  test->SetConfig(*std::move(config));
+  return test;
 }
 
 }  // namespace
@@ -241,17 +217,20 @@ absl::StatusOr<RunConfig> CurrentRunOf(const Recorded& recorded, const StackOfRe
   return config;
 }
 
-absl::StatusOr<OldVersion> VersionInCheckout(const std::string& checkout, const RunConfig& config, const Words& words) {
+absl::StatusOr<OldVersion> VersionInCheckout(const std::string& checkout, const ResolvedTest& test) {
+  const RunConfig& config = test.config();
   const Relocation move = MoveToCheckout(checkout);
-  const TestShell shell(move.ToReal(RealPathOf(".")));
-  FoundBy by = DefinitionOf(config.found_by.test).empty() ? FoundBy{.words = words} : config.found_by;
+  const std::string directory = move.ToReal(RealPathOf("."));
+  const TestShell shell(directory);
+  if (!IsDirectory(directory))
+    return absl::NotFoundError(Concat("--against: ", ShellWord(directory), " does not exist."));
+  FoundBy by = config.found_by;
   for (std::string& word : by.words) word = move.ToReal(word);
-  absl::StatusOr<CommandLine<SweepOptions>> line = shell.Parse(by);
-  if (line.ok()) KeepOnlyServers(&line->options.run);
-  const absl::Status status = line.ok() ? ResolveRun(&*line, &line->options.run, DefaultStore()) : line.status();
-  if (!status.ok())
+  const absl::StatusOr<TestSpec> spec = DefinitionOf(by.test).empty() ? WithMovedPaths(test.spec(), move) : SpecOf(by);
+  const absl::StatusOr<ResolvedTest> servers = spec.ok() ? ResolvedTest::Of(WithOnlyServers(*spec)) : spec.status();
+  if (const absl::Status& status = servers.status(); !status.ok())
     return absl::Status(status.code(), Concat("--against ", ShellWord(checkout), ": ", status.message()));
-  const OldVersion old = OldVersion::OfCheckout(line->options.run.config);
+  const OldVersion old = OldVersion::OfCheckout(servers->config());
   RunConfig run = old.In(config);
   run.project = config.project;
   if (ConfigToJson(run) != ConfigToJson(config)) return old;
@@ -261,20 +240,16 @@ absl::StatusOr<OldVersion> VersionInCheckout(const std::string& checkout, const 
 
 std::vector<RunConfig> RunsOfTest(const RunConfig& replay, const StackOfReplay& stack, uint64_t count) {
   TestShell shell(replay.found_by.directory);
-  absl::StatusOr<CommandLine<SweepOptions>> line = ResolveRuns(replay, stack, &shell);
-  const absl::StatusOr<VariedRuns> fresh = line.ok() ? VariedRuns::Of("sweep", *line) : line.status();
-  if (line.ok() && !replay.is_varied) {
-    line->options.variation = {};
-    line->options.variation.fixed = true;
-  }
-  const absl::StatusOr<VariedRuns> original = line.ok() ? VariedRuns::Of("sweep", *line) : line.status();
+  const absl::StatusOr<ResolvedTest> test = TestOfReplay(replay, stack, &shell);
+  const bool can_vary = test.ok() && test->CheckRanges().ok();
   std::vector<RunConfig> runs;
   for (uint64_t i = 0; i <= count; ++i) {
     // All files of a test get the same fresh seeds. Each is in another block, so none shares its start.
     const uint64_t seed =
         i == 0 ? replay.found_by.seed.value_or(replay.seed) : kFreshSeeds + i * replay.seeds_per_start;
-    const absl::StatusOr<VariedRuns>& varied = i == 0 ? original : fresh;
-    RunConfig& run = runs.emplace_back(varied.ok() ? varied->At(seed) : UnshrunkRunOf(replay, seed));
+    const bool is_varied = i > 0 || replay.is_varied;
+    const bool is_of_test = is_varied ? can_vary : test.ok();
+    RunConfig& run = runs.emplace_back(is_of_test ? test->At({seed, is_varied}) : UnshrunkRunOf(replay, seed));
     // The shrinker may have removed servers that these runs need.
     RunConfig source = replay;
     for (const NodeConfig& node : run.nodes) {

@@ -5,7 +5,7 @@
 
 #include "tools/base/console.h"
 #include "tools/base/exit_status.h"
-#include "tools/cli/replay_search.h"
+#include "tools/workflow/replay.h"
 
 namespace gyre {
 

@@ -15,7 +15,7 @@ inline constexpr char kSeedsDirectory[] = "seeds";
 
 class KnownFailures {
  public:
-  // Runs each saved scenario of the test once, and prints those that fail. A scenario that passes is left out, so
+  // Runs each saved scenario of the test once, and keeps those that fail. A scenario that passes is left out, so
   // that a fixed bug hides no new one.
   static KnownFailures Of(const RunConfig& test, const JobOptions& pool, const Console& console);
 

@@ -1,12 +1,12 @@
-#include "tools/cli/known_failures.h"
+#include "tools/workflow/known_failures.h"
 
 #include <algorithm>
 #include <chrono>
 
 #include "sim/base/concat.h"
 #include "tools/base/progress.h"
-#include "tools/cli/replay_search.h"
 #include "tools/store/seed_directory.h"
+#include "tools/workflow/replay.h"
 
 namespace gyre {
 namespace {
@@ -46,7 +46,6 @@ KnownFailures KnownFailures::Of(const RunConfig& test, const JobOptions& pool, c
     const auto& [path, seed] = seeds[number];
     if (!GateOf(*seed.recorded.failure).IsIn(trial.summary)) continue;
     known.failures_.emplace_back(path, trial.summary.failure);
-    console.Print(Concat("Known failure: ", EscapeForTerminal(path), " still fails.\n"));
   }
   return known;
 }

@@ -1,4 +1,4 @@
-#include "tools/cli/replay_seeds.h"
+#include "tools/workflow/replay_seeds.h"
 
 #include <algorithm>
 #include <map>
@@ -13,14 +13,13 @@
 #include "tools/base/interrupt.h"
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
-#include "tools/cli/replay_search.h"
 #include "tools/explain/command_hints.h"
 #include "tools/explain/digest_comparison.h"
 #include "tools/explain/variant_text.h"
 #include "tools/run/worker_pool.h"
 #include "tools/store/seed_directory.h"
 #include "tools/store/seed_file.h"
-#include "tools/workflow/stored_run.h"
+#include "tools/workflow/replay.h"
 
 namespace gyre {
 namespace {
@@ -72,16 +71,14 @@ std::string DigestsInWords(const DigestComparison& digests) {
 SeedOutcome Replayed(const std::string& path, int core, const ReplaySeedsOptions& given) {
   const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, given.stack);
   if (!seed.ok()) return {.text = std::string(seed.status().message())};
-  StoredRunOptions options;
-  options.surroundings.core = core;
-  options.surroundings.command = Concat(ProgramName(), " replay ", ShellWord(path));
-  const absl::StatusOr<StoredRun> run = RunAndWrite(seed->config, options);
-  if (!run.ok()) return {.text = std::string(run.status().message())};
-  const DigestComparison digests = CompareDigests(seed->recorded.record, "", run->record, "", false);
+  RunSurroundings surroundings;
+  surroundings.core = core;
+  surroundings.command = Concat(ProgramName(), " replay ", ShellWord(path));
+  const absl::StatusOr<ComparedReplay> replay = ReplaySeed(*seed, surroundings);
+  if (!replay.ok()) return {.text = std::string(replay.status().message())};
+  const DigestComparison& digests = replay->digests;
   SeedOutcome outcome{digests.IsReproduced(given.strict) ? ExitStatus::kValid : ExitStatus::kNotReproduced,
-                      digests.reproduction, DigestsInWords(digests),
-                      ScenarioRunOf(seed->recorded, run->record, run->result, digests.has_changed()),
-                      digests.has_edits};
+                      digests.reproduction, DigestsInWords(digests), replay->scenario, digests.has_edits};
   for (const std::string& note : seed->notes) outcome.text += Concat(". ", note);
   return outcome;
 }
@@ -138,7 +135,7 @@ void Conclude(const std::string& path, const ReplaySeedsOptions& options, const 
   }
   const Recorded& recorded = seed->recorded;
   const ReplayVerdict verdict =
-      JudgeInCheckout(path, recorded, seed->config, outcome->run, options.search, options.stack, console);
+      JudgeRecorded(path, recorded, seed->config, outcome->run, options.search, options.stack, console);
   std::string lines = ApplyVerdict(*seed, verdict, outcome);
   if (outcome->has_edits) lines += AdviceToRecordFix(verdict, recorded, path);
   const RunSummary& result = outcome->run.summary;

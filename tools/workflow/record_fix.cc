@@ -1,4 +1,4 @@
-#include "tools/cli/record_fix.h"
+#include "tools/workflow/record_fix.h"
 
 #include <algorithm>
 #include <string_view>
@@ -8,13 +8,9 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "tools/base/interrupt.h"
-#include "tools/cli/command.h"
-#include "tools/cli/replay_search.h"
-#include "tools/cli/saved_test.h"
-#include "tools/explain/digest_comparison.h"
 #include "tools/explain/variant_text.h"
-#include "tools/run/cores.h"
-#include "tools/workflow/stored_run.h"
+#include "tools/workflow/replay.h"
+#include "tools/workflow/saved_test.h"
 
 namespace gyre {
 namespace {
@@ -45,41 +41,39 @@ void RenameInFields(const TestNames& names, std::string_view field, Json* json) 
 
 }  // namespace
 
-std::optional<ExitStatus> RecordFix(const std::string& path, const std::string& story, VariantSearchOptions options,
-                                    const Console& console) {
-  if (const absl::Status prepared = PrepareSeedFiles({path}); !prepared.ok()) return Refuse(prepared, console);
+FixResult RecordFix(const std::string& path, const std::string& story, VariantSearchOptions options,
+                    const Console& console) {
+  if (const absl::Status prepared = PrepareSeedFiles({path}); !prepared.ok()) return {.error = prepared};
   const absl::StatusOr<OpenedSeed> seed = OpenSeed(path);
-  if (!seed.ok() || !seed->recorded.failure.has_value()) return std::nullopt;
-  const Recorded& recorded = seed->recorded;
-  StoredRunOptions run_options;
-  run_options.surroundings.interrupted = InterruptFlag();
-  const absl::StatusOr<StoredRun> run = RunAndWrite(seed->config, run_options);
-  Unpin();
-  if (!run.ok() || !CompareDigests(recorded.record, "", run->record, "", false).has_edits) return std::nullopt;
+  if (!seed.ok() || !seed->recorded.failure.has_value()) return {};
+  RunSurroundings surroundings;
+  surroundings.interrupted = InterruptFlag();
+  const absl::StatusOr<ComparedReplay> replay = ReplaySeed(*seed, surroundings);
+  if (!replay.ok() || !replay->digests.has_edits) return {};
   options.is_for_proof = true;
-  const ReplayVerdict verdict = JudgeInCheckout(
-      path, recorded, seed->config, ScenarioRunOf(recorded, run->record, run->result, true), options, {}, console);
-  if (Interrupted()) return StatusOfInterrupt();
-  SavedFailure failure = *recorded.failure;
-  console.Print(DescribeOtherFailure(failure, run->record.result) +
-                DescribeVerdict(verdict, failure, seed->config, ""));
+  const ReplayVerdict verdict =
+      JudgeRecorded(path, seed->recorded, seed->config, replay->scenario, options, {}, console);
+  if (Interrupted()) return {.error = absl::CancelledError()};
+  SavedFailure failure = *seed->recorded.failure;
+  FixResult result = {.evidence = DescribeOtherFailure(failure, replay->scenario.summary) +
+                                  DescribeVerdict(verdict, failure, seed->config, "")};
   const bool is_only_in_test = verdict.search && verdict.search->other_faults + verdict.search->fresh > 0;
-  if (verdict.answer == ReplayAnswer::kStillFails && !is_only_in_test) return std::nullopt;
+  if (verdict.answer == ReplayAnswer::kStillFails && !is_only_in_test) return result;
   if (verdict.answer != ReplayAnswer::kPasses || !verdict.search.has_value()) {
     const bool may_be_renamed = !failure.identity.test.empty() && verdict.answer != ReplayAnswer::kStillFails;
-    console.Complain(Concat(EscapeForTerminal(path), " is unchanged, because its replay does not pass.",
-                            may_be_renamed ? " If the test has a new name, add --rename OLD=NEW." : ""));
-    return ExitStatus::kNotReproduced;
+    result.error =
+        absl::AbortedError(Concat(EscapeForTerminal(path), " is unchanged, because its replay does not pass.",
+                                  may_be_renamed ? " If the test has a new name, add --rename OLD=NEW." : ""));
+    return result;
   }
   failure.fixed = {verdict.search->passed, verdict.search->fresh_passed, !verdict.search->doubt.empty()};
-  const absl::Status written = EditSeedFile(path, [&](Json* json) {
+  result.error = EditSeedFile(path, [&](Json* json) {
     if (!story.empty()) json->Set("story", story);
     json->Set("expect", Json::ObjectOf({{"valid", true}, {"anomaly", Json()}}));
     json->Set("failure", ToJson(failure));
   });
-  if (!written.ok()) return Refuse(written, console);
-  console.Print(Concat("Recorded the fix in ", EscapeForTerminal(path), ". Later replays make only a short search.\n"));
-  return ExitStatus::kValid;
+  result.is_recorded = result.error.ok();
+  return result;
 }
 
 absl::Status RenameTest(const std::string& path, const std::string& rename) {

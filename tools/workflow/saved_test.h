@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "tools/base/command_line.h"
 #include "tools/resolve/old_version.h"
 #include "tools/resolve/stack.h"
 #include "tools/run/config.h"
+#include "tools/search/sweep/resolved_test.h"
 #include "tools/store/recorded.h"
 
 namespace gyre {
@@ -24,8 +24,8 @@ absl::Status PrepareSeedFiles(const std::vector<std::string>& paths);
 absl::StatusOr<RunConfig> CurrentRunOf(const Recorded& recorded, const StackOfReplay& stack, bool keeps_programs,
                                        std::vector<std::string>* notes);
 
-// The servers of the run's test as another checkout defines them. `words` stand in for a test that it lacks.
-absl::StatusOr<OldVersion> VersionInCheckout(const std::string& checkout, const RunConfig& config, const Words& words);
+// The servers of the test as another checkout defines them. If that checkout lacks the test, this one's options apply.
+absl::StatusOr<OldVersion> VersionInCheckout(const std::string& checkout, const ResolvedTest& test);
 
 // The run as the test made it before any shrinking, followed by `count` fresh seeds. All have the programs of `replay`.
 // If the test is unknown, as in a pack, the options of `replay` stand in for it.

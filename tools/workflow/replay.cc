@@ -1,4 +1,4 @@
-#include "tools/cli/replay_search.h"
+#include "tools/workflow/replay.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -6,14 +6,14 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/plural.h"
 #include "tools/base/progress.h"
-#include "tools/cli/saved_test.h"
 #include "tools/explain/describe.h"
 #include "tools/run/cores.h"
 #include "tools/store/store.h"
-#include "tools/workflow/stored_run.h"
+#include "tools/workflow/saved_test.h"
 
 namespace gyre {
 namespace {
@@ -50,9 +50,21 @@ absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay
   return OpenedSeed{*std::move(recorded), *std::move(config), std::move(notes)};
 }
 
-ReplayVerdict JudgeInCheckout(const std::string& place, const Recorded& recorded, const RunConfig& config,
-                              const ScenarioRun& run, VariantSearchOptions options, const StackOfReplay& stack,
-                              const Console& console) {
+ComparedReplay CompareReplay(const Recorded& recorded, const StoredRun& run, bool is_forced) {
+  const DigestComparison digests = CompareDigests(recorded.record, "", run.record, "", false);
+  return {digests, ScenarioRunOf(recorded, run.record, run.result, digests.has_changed() && !is_forced)};
+}
+
+absl::StatusOr<ComparedReplay> ReplaySeed(const OpenedSeed& seed, RunSurroundings surroundings) {
+  const absl::StatusOr<StoredRun> run = RunAndWrite(seed.config, {std::move(surroundings)});
+  Unpin();
+  if (!run.ok()) return run.status();
+  return CompareReplay(seed.recorded, *run);
+}
+
+ReplayVerdict JudgeRecorded(const std::string& place, const Recorded& recorded, const RunConfig& config,
+                            const ScenarioRun& run, VariantSearchOptions options, const StackOfReplay& stack,
+                            const Console& console) {
   StatusLine progress(console);
   FreshSeeds own_seeds;
   if (options.fresh_seeds == nullptr) options.fresh_seeds = &own_seeds;

@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import tomllib
 import unittest
 
@@ -74,6 +75,37 @@ class BareSweep(runs.RunsTestCase):
         config = json.loads(self.read("store/latest/run.json"))["config"]
         self.assertEqual((config["nemesis"], config["p-loss"], config["rate"]), ("", "0", "5"))
         self.gyre("replay", result["seed_file"], status=1)
+
+    def test_reports_for_ci_cover_the_run_without_faults(self):
+        self.project("CONFIDENTIAL")
+        for options, is_quoted in ([], True), (["--redact"], False):
+            done = self.gyre("sweep", "--junit", "junit.xml", "--ci", "github", "--shrink-budget", 0.1, *options, status=1)
+            self.assertIn("<failure", self.read("junit.xml"))
+            self.assertEqual("CONFIDENTIAL" in self.read("junit.xml"), is_quoted)
+            self.assertIn("::error", done.out)
+            shutil.rmtree(self.path("seeds"), ignore_errors=True)
+
+    def test_it_reports_its_own_run_in_a_copied_store(self):
+        self.project("$(kill $$)")
+        self.gyre("test", "--seed", 1, "--store", "old", status=1)
+        shutil.copytree(self.path("old"), self.path("store"))  # `latest` becomes a directory
+        self.project(CONSTANT)
+        result = self.gyre("sweep", "--json", status=1).json()
+        for run in result["failures"][0]["store"], result["shrunk"]:
+            self.assertEqual(json.loads(self.read(f"{run}/run.json"))["result"]["anomaly"], "duplicated")
+        self.assertRegex(result["seed_file"], r"^seeds/duplicated-\w{8}\.json$")
+        for command in ["test", "--seed", 1], ["sweep", "default", "--seeds", "1-1"]:
+            self.assertRegex(self.gyre(*command, status=1).out, r"gyre explain store/unique-ids/")
+
+    def test_it_reports_its_own_run_if_that_cannot_be_stored(self):
+        self.project(CONSTANT)
+        self.gyre("test", "--seed", 1, "-w", "echo", "--bin", "/bin/false", status=1)
+        self.write("store/unique-ids", "")
+        done = self.gyre("sweep", "--json", status=1)
+        [failure] = done.json()["failures"]
+        self.assertEqual((failure["group"], failure["store"]), ("duplicated", None))
+        self.assertIn("INVALID  unique-ids", done.out)
+        self.assertIn("--store", done.err)
 
     def test_standard_faults_fit_the_nodes(self):
         self.project(CORRECT)

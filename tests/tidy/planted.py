@@ -67,6 +67,8 @@ PLANTED = [
     ("bans", "sim/net/a.cc", "// TODO: later", "finish it"),
     ("bans", "tools/explain/story/a.cc", "const size_t at = anomaly.text.find(kPhrase);", "not searched"),
     ("bans", "tools/explain/a.cc", 'if (said.find(" exited with ") != std::string::npos) return;', "not searched"),
+    ("bans", "tools/cli/a.cc", 'RunCommand({"explain", run}, console);', "another command"),
+    ("bans", "tools/workflow/a.cc", "ReadRecord(LatestIn(store));", "an older one"),
     ("bans", "tools/web/page/a.js", 'const says = !message.label.endsWith(" ok");', "not searched"),
     ("bans", "tools/web/page/a.js", 'const name = fault.text.split(":")[0];', "not searched"),
     ("config-fields", "tools/run/config.h", "struct RunConfig {\n  Texts files;\n  int seed = Option(&seed, 0, {});\n"

@@ -74,6 +74,9 @@ BANS = [
     (r"\b(text|label|reason|words|why)\.(startsWith|endsWith|includes|match|search|indexOf)\("
      r"|\.(text|label|reason|words|why)\.split\((?!\"\\n\")|\.test\(([\w.]+\.)?(text|label|reason|words|why)\)",
      "tools/web/page", "", "a text is not searched for what it says: have the server send the fact"),
+    (r"\bRunCommand\(", "tools", "tools/cli/command.cc tools/cli/command.h tools/cli/help.cc tools/cli/main.cc",
+     "a command does not run another command: call a function of tools/workflow"),
+    (r"\b(LatestIn|BehindLink)\(", "tools/workflow", "", "the latest run may be an older one: use the path from RunAndStore"),
     (r"\b(TODO|FIXME|XXX)\b", "checkers seeds sim tests tools workloads", "tests/tidy tools/store/store.cc tools/web/vendor",
      "finish it or leave it out"),
 ]

@@ -25,11 +25,9 @@
 namespace gyre {
 namespace {
 
-// Containers take longer to start than a node, and databases need more disk space.
-constexpr Duration kTimeToStart = Seconds(300);
 // The timeout if nothing suggests that setup-complete will be reported. It is short because every run waits for it.
 constexpr Duration kShortSetup = Seconds(10);
-constexpr uint64_t kFileBytes = uint64_t{4} << 30;
+constexpr uint64_t kFileBytes = uint64_t{4} << 30;  // databases need more disk space than a node
 
 bool IsGiven(const std::vector<std::string>& given, std::string_view name) {
   return std::find(given.begin(), given.end(), name) != given.end();
@@ -108,7 +106,6 @@ std::string WholePath(const std::string& file) {
 
 void SetDefaultsOfContainers(const std::vector<std::string>& given, RunConfig* run) {
   if (!IsGiven(given, "workload")) run->workload = kCommandsWorkload;
-  if (!IsGiven(given, "init-timeout")) run->init_timeout = kTimeToStart;
   if (!IsGiven(given, "max-files")) run->limits.file_bytes = kFileBytes;
 }
 

@@ -9,6 +9,8 @@
 
 namespace gyre {
 
+inline constexpr Duration kTimeToStart = Seconds(300);  // containers take longer than a node
+
 // Applies the defaults that differ for containers, except to options that the user gave.
 void SetDefaultsOfContainers(const std::vector<std::string>& given, RunConfig* run);
 

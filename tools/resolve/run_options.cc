@@ -317,14 +317,26 @@ bool NeedsEpisodes(const RunConfig& run) {
              (run.provenance.compose.empty() && !HasServices(run.nodes) ? kMostKindsInTimetable : 0);
 }
 
-// Sets what has another default in a run with the parity and the faults of `asked`, but for the options that were
-// given. Many races between messages need some latency. Maelstrom has none, and its own times between faults.
+Duration DefaultInitTimeout(const RunConfig& run) {
+  Duration timeout = run.provenance.compose.empty() ? kUsualInitTimeout : kTimeToStart;
+  constexpr int64_t kSetupMessages = 1000;  // a setup may make hundreds of requests
+  if (HasNode(run, &NodeTraits::defines_operations))
+    timeout = std::max(timeout, std::min(run.network.latency, Seconds(1)) * kSetupMessages);
+  // Services start one after the other, and gyre waits in vain for each worker to listen.
+  if (!HasServices(run.nodes)) return timeout;
+  return std::max({timeout, Seconds(60), Seconds(40) + kTimeToListen * std::ssize(run.nodes)});
+}
+
+// Sets the defaults that depend on the other options of `asked`, except for the options that were given. It can be
+// repeated after an option has changed. Many races between messages need some latency. Maelstrom has none, and its own
+// times between faults.
 void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& given, RunConfig* run) {
   const auto is_given = [&](const char* name) { return std::find(given.begin(), given.end(), name) != given.end(); };
   if (!is_given("nemesis-schedule")) run->nemesis_schedule = NeedsEpisodes(asked) ? kEpisodes : kTimetable;
   const bool has_time_limit = is_given("time-limit") || asked.time_limit != RunConfig().time_limit;
   const bool may_extend = !has_time_limit && !asked.nemesis.faults.empty() && asked.parity.empty();
-  if (!is_given("longest-outage") && may_extend && PacesAllClients(asked)) run->longest_outage = kDefaultLongestOutage;
+  if (!is_given("longest-outage"))
+    run->longest_outage = may_extend && PacesAllClients(asked) ? kDefaultLongestOutage : Duration();
   // A single server needs several clients too, or no operations would overlap.
   constexpr uint32_t kMinProgramClients = 4;
   if (HasNode(asked, &NodeTraits::defines_operations) && !is_given("concurrency")) {
@@ -337,16 +349,7 @@ void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& give
     if (!is_given("latency")) run->network.latency = Milliseconds(asked.has_trials ? 1 : 10);
     if (!is_given("latency-dist")) run->network.distribution = LatencyDistribution::kExponential;
   }
-  // A setup may make hundreds of requests, and a sweep draws latencies of up to 50 ms.
-  constexpr int64_t kSetupMessages = 1000;
-  if (HasNode(asked, &NodeTraits::defines_operations) && !is_given("init-timeout")) {
-    const Duration latency = std::min((is_given("latency") ? asked : *run).network.latency, Seconds(1));
-    run->init_timeout = std::max(run->init_timeout, latency * kSetupMessages);
-  }
-  // Services start one after the other, and gyre waits in vain for each worker to listen.
-  if (HasServices(asked.nodes) && !is_given("init-timeout"))
-    run->init_timeout =
-        std::max({run->init_timeout, Seconds(60), Seconds(40) + kTimeToListen * std::ssize(asked.nodes)});
+  if (!is_given("init-timeout")) run->init_timeout = DefaultInitTimeout(asked);
 }
 
 }  // namespace
@@ -373,8 +376,6 @@ absl::StatusOr<RunConfig> WithSettings(const RunConfig& config, const std::vecto
   if (std::ranges::count(words.given, "concurrency") > 0) SetConcurrency(&described.value);
   words.given.insert(words.given.end(), given.begin(), given.end());
   SetDefaultsFor(run, words.given, &run);
-  // The two defaults that a drawn option does not change.
-  std::tie(run.init_timeout, run.longest_outage) = std::tie(config.init_timeout, config.longest_outage);
   return std::move(run);
 }
 

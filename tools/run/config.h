@@ -34,6 +34,7 @@ inline constexpr char kBriefSchedule[] = "brief";
 inline constexpr char kEpisodes[] = "episodes";  // the values of --nemesis-schedule
 inline constexpr char kBursts[] = "bursts";
 inline constexpr char kTimetable[] = "timetable";
+inline constexpr Duration kUsualInitTimeout = Seconds(10);
 inline constexpr Duration kUsualLate = Milliseconds(250);
 inline constexpr char kVirtualCpu[] = "virtual";
 inline constexpr char kCpuHelp[] = "CPU model that programs see: virtual or native";
@@ -152,7 +153,7 @@ struct RunConfig {
                                  .takes = "SECONDS",
                                  .help = "Client timeout; 0: the workload's default",
                                  .role = OptionRole::kCheck});
-  Duration init_timeout = Option(&init_timeout, Seconds(10),
+  Duration init_timeout = Option(&init_timeout, kUsualInitTimeout,
                                  {.name = "init-timeout",
                                   .takes = "SECONDS",
                                   .help = "Timeout for a node's reply to init",

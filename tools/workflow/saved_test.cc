@@ -131,6 +131,9 @@ absl::Status FollowTest(const Recorded& recorded, RunConfig* config, bool* follo
   CopyTypedCommands(current, config);
   if (config->faults.size() < faults)
     notes->emplace_back("The replay omits the faults of a service that the test no longer has.");
+  // The default of --init-timeout grows with the latency, which the seed may have drawn.
+  if (test->spec().ValuesOf("init-timeout").empty())
+    current.init_timeout = std::max(current.init_timeout, config->init_timeout);
   if (now != before && (!before.empty() || !recorded.record.is_edited))
     CopyOptions(OptionRole::kCheck, current, config);
   config->asked = current.asked;

@@ -107,6 +107,15 @@ class BareSweep(runs.RunsTestCase):
         self.assertIn("INVALID  unique-ids", done.out)
         self.assertIn("--store", done.err)
 
+    def test_a_replay_follows_the_checks_of_its_test(self):
+        self.project(CONSTANT)
+        self.gyre("test", "--seed", 1, status=1)
+        self.gyre("save", "store/latest", "seeds/a.json", "--nearby", 0, status=0)
+        self.write("gyre.toml", TESTS + 'parity = "maelstrom"\nmax-threads = 77\nlatency = 33\n')
+        self.gyre("replay", "seeds/a.json", "--store", "again", status=1)
+        config = json.loads(self.read("again/latest/run.json"))["config"]
+        self.assertEqual((config["parity"], config["max-threads"], config["latency"]), ("maelstrom", 77, "10"))
+
     def test_standard_faults_fit_the_nodes(self):
         self.project(CORRECT)
         for count, partition in (3, "partition,"), (1, ""):

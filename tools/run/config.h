@@ -138,7 +138,8 @@ struct RunConfig {
   std::string parity = Option(&parity, "", {.name = "parity",
                                             .takes = "NAME",
                                             .help = "Judge by the rules of NAME: maelstrom",
-                                            .choices = "maelstrom"});
+                                            .choices = "maelstrom",
+                                            .role = OptionRole::kCheck});
   Duration time_limit = Option(&time_limit, Seconds(60), {.name = "time-limit",
                                                           .takes = "SECONDS",
                                                           .help = "Virtual time for operations and faults",

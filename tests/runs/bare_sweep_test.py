@@ -116,6 +116,14 @@ class BareSweep(runs.RunsTestCase):
         config = json.loads(self.read("again/latest/run.json"))["config"]
         self.assertEqual((config["parity"], config["max-threads"], config["latency"]), ("maelstrom", 77, "10"))
 
+    def test_a_new_failure_that_is_not_stored_is_not_a_known_one(self):
+        self.project("$([[ $DIE ]] && kill $$; echo 1)")
+        self.gyre("test", "--seed", 1, status=1)
+        self.gyre("save", "store/latest", "seeds/a.json", "--nearby", 0, status=0)
+        done = self.gyre("sweep", "--json", "--env", "DIE=1", "--store", "/dev/null/store", status=1)
+        self.assertEqual((done.json()["known"], done.json()["seed_file"]), (["seeds/a.json"], None))
+        self.assertNotIn("Only known failures", done.out)
+
     def test_standard_faults_fit_the_nodes(self):
         self.project(CORRECT)
         for count, partition in (3, "partition,"), (1, ""):

@@ -130,7 +130,7 @@ ExitStatus RunSweep(CommandLine<SweepCommandOptions>& typed, const Console& cons
   }
   SweepEnd end = TakeSteps(*sweep, takes_all_steps, console);
   if (!end.known.empty()) end.status = Worst(end.status, ExitStatus::kInvalid);
-  if (!end.known.empty() && end.status == ExitStatus::kInvalid && end.first_invalid.empty()) {
+  if (!end.known.empty() && end.status == ExitStatus::kInvalid && !end.has_new_bug) {
     console.Print(
         "\nOnly known failures were found. They can hide other bugs, so fix them, or add --swarm to leave out some "
         "kinds of fault.\n");

@@ -20,6 +20,7 @@ Json TextOrNull(const std::string& text) { return text.empty() ? Json() : Json(t
 }  // namespace
 
 void SweepEnd::AddFailure(const SweepOutcome& outcome) {
+  has_new_bug = has_new_bug || (outcome.status == ExitStatus::kInvalid && outcome.saved_as.empty());
   const std::string group = GroupOf(outcome);
   const Json* known = failures.Find(group);
   Json failure = known != nullptr ? *known
@@ -38,15 +39,14 @@ void SweepEnd::AddFailure(const SweepOutcome& outcome) {
 std::string SweepEnd::JsonLine() const {
   Json::Array groups;
   for (const auto& [group, failure] : failures.AsObject()) groups.push_back(failure);
-  const Json json =
-      Json::ObjectOf({{"status", static_cast<int>(status)},
-                      {"stage", stage},
-                      {"failures", std::move(groups)},
-                      {"shrunk", TextOrNull(shrunk)},
-                      {"seed_file", TextOrNull(first_invalid.empty() && !known.empty() ? known[0] : seed_file)},
-                      {"known", Json::Array(known.begin(), known.end())},
-                      {"seeds", seeds},
-                      {"exercised", exercised}});
+  const Json json = Json::ObjectOf({{"status", static_cast<int>(status)},
+                                    {"stage", stage},
+                                    {"failures", std::move(groups)},
+                                    {"shrunk", TextOrNull(shrunk)},
+                                    {"seed_file", TextOrNull(!has_new_bug && !known.empty() ? known[0] : seed_file)},
+                                    {"known", Json::Array(known.begin(), known.end())},
+                                    {"seeds", seeds},
+                                    {"exercised", exercised}});
   return Concat(json.Dump(), "\n");
 }
 

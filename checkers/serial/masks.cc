@@ -87,6 +87,7 @@ TrialMasks::TrialMasks(const SerialTrial& trial, const SerialOptions* options) :
     };
     for (const TrialCall* call : AllCallsOf(run)) MappedCall(*call, run, count);
   }
+  LearnKinds(trial);
 }
 
 void TrialMasks::CountNames(const Json& value, const KeyRun& run) {
@@ -113,6 +114,19 @@ void TrialMasks::LearnFields(const SerialTrial& trial) {
     if (run.mode != RunMode::kSerial || run.observations.empty()) continue;
     const KeyRun& first = *first_of_order.try_emplace(run.order, &run).first->second;
     AddDifferentFields(first, last_calls(first), run, last_calls(run), &varying_);
+  }
+}
+
+void TrialMasks::LearnKinds(const SerialTrial& trial) {
+  const auto learn = [&](const Token& token) {
+    if (const Kind kind = KindByForm(token); kind != Kind::kPlain) {
+      Kind& known = kinds_.try_emplace({token.field, token.position}, kind).first->second;
+      if (known != kind) known = Kind::kOpaque;
+    }
+    return token.value;
+  };
+  for (const KeyRun& run : trial.runs) {
+    for (const TrialCall* call : AllCallsOf(run)) MappedCall(*call, run, learn);
   }
 }
 
@@ -187,21 +201,33 @@ Json TrialMasks::MappedObject(const Json& object, const std::string& field, cons
 }
 
 // A coarse time can be equal in two serial runs, so times are recognized by their form and by their names.
-Json TrialMasks::MaskOf(const Token& token) {
+bool TrialMasks::IsTime(const Token& token) const {
   const bool is_duration =
       token.value.is_number() && EndsWithWord(token.field, {"duration", "elapsed", "expires_in", "latency", "ms",
                                                             "time", "took", "ttl", "uptime"});
-  const bool is_time = is_duration || (IsTimestamp(token.value) && !NamesId(token.field) &&
-                                       arguments_.find(TokenText(token.value)) == std::string::npos);
-  if (!is_time && !volatile_.contains(token.field)) return {};
-  masked_.insert(token.field);
-  return volatile_.contains(token.field) ? "<masked>" : "<time>";
+  return is_duration || (IsTimestamp(token.value) && !NamesId(token.field) &&
+                         arguments_.find(TokenText(token.value)) == std::string::npos);
 }
 
 // A database may reuse the id of a deleted row.
 bool TrialMasks::IsId(const Token& token) const {
   if (!varying_.contains(token.field)) return false;
   return NamesId(token.field) || tokens_.at({token.field, token.position, TokenText(token.value)}) != nullptr;
+}
+
+TrialMasks::Kind TrialMasks::KindByForm(const Token& token) const {
+  if (volatile_.contains(token.field)) return Kind::kOpaque;
+  if (IsTime(token)) return Kind::kTime;
+  if (!IsId(token)) return Kind::kPlain;
+  if (IsUuid(token.value)) return Kind::kUuid;
+  // Two hashes or ETags may be equal only because they have the same time in them.
+  return NamesId(token.field) || token.value.is_int() ? Kind::kId : Kind::kOpaque;
+}
+
+Json TrialMasks::MaskOf(const Token& token) {
+  if (!IsTime(token) && !volatile_.contains(token.field)) return {};
+  masked_.insert(token.field);
+  return volatile_.contains(token.field) ? "<masked>" : "<time>";
 }
 
 Json::Array TrialMasks::OutcomeWithIds(const KeyRun& run, const TrialCalls& calls) {
@@ -218,12 +244,12 @@ Json::Array TrialMasks::Outcome(const KeyRun& run, const TrialCalls& calls) {
   Json::Array outcome;
   std::map<TokenId, size_t> first_call;
   const auto replace = [&](const Token& token) -> Json {
-    if (Json mask = MaskOf(token); !mask.is_null()) return mask;
-    if (!IsId(token)) return token.value;
+    if (KindByForm(token) == Kind::kPlain) return token.value;
     masked_.insert(token.field);
-    // Two hashes or ETags may be equal only because they have the same time in them.
-    const bool is_uuid = IsUuid(token.value);
-    if (!is_uuid && !NamesId(token.field) && !token.value.is_int()) return "<masked>";
+    const Kind kind = kinds_.at({token.field, token.position});
+    if (kind == Kind::kTime) return "<time>";
+    if (kind == Kind::kOpaque) return "<masked>";
+    const bool is_uuid = kind == Kind::kUuid;
     // The counters of two tables can be equal by coincidence.
     const uint64_t position = is_uuid || NamesId(token.field) ? 0 : token.position;
     const TokenId id(is_uuid ? "" : token.field, position, TokenText(token.value));

@@ -2,12 +2,16 @@
 //
 // A value is an id if its field differs between two equal serial runs, and no other run of the trial has that value. A
 // status or a count that differs at random soon repeats, so it stays visible. Texts are compared word by word.
+//
+// The form of a value suggests its kind, but a random number can look like a Unix time. So if the values at one place
+// of a field have different kinds, they all get the same mask.
 #pragma once
 
 #include <map>
 #include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -42,6 +46,8 @@ class TrialMasks {
   };
   using Replace = absl::FunctionRef<Json(const Token&)>;
   using TokenId = std::tuple<std::string, uint64_t, std::string>;
+  // kPlain is compared as it is. kOpaque is new for each key, but two requests may share it.
+  enum class Kind { kPlain, kTime, kId, kUuid, kOpaque };
 
   Json Mapped(const Json& value, const std::string& field, uint64_t position, const KeyRun& run, Replace replace) const;
   Json MappedObject(const Json& object, const std::string& field, const KeyRun& run, Replace replace) const;
@@ -50,15 +56,20 @@ class TrialMasks {
   void AddDifferentFields(const KeyRun& a, const TrialCalls& of_a, const KeyRun& b, const TrialCalls& of_b,
                           std::set<std::string>* fields) const;
   void LearnFields(const SerialTrial& trial);
-  // Null if the token has no mask.
-  Json MaskOf(const Token& token);
+  void LearnKinds(const SerialTrial& trial);
+  bool IsTime(const Token& token) const;
   bool IsId(const Token& token) const;
+  Kind KindByForm(const Token& token) const;
+  // Null if the token is neither a time nor volatile.
+  Json MaskOf(const Token& token);
 
   const SerialOptions& options_;
   std::string arguments_;  // of all calls, as JSON
   // The only run that has each name or token, or nullptr if there are several.
   std::map<std::string, const KeyRun*> names_;
   std::map<TokenId, const KeyRun*> tokens_;
+  // The kind of all tokens at a field and position that are not plain. It is kOpaque if their forms disagree.
+  std::map<std::pair<std::string, uint64_t>, Kind> kinds_;
   std::set<std::string> varying_;   // between equal serial runs
   std::set<std::string> volatile_;  // between two observations in a row
   std::set<std::string> masked_;

@@ -148,6 +148,7 @@ install_subdir('workloads/adapters', install_dir: get_option('datadir') / 'gyre/
 install_data('tools/install-packages', install_dir: get_option('datadir') / 'gyre/systems')
 install_data('tools/containers/make_image.py', install_dir: get_option('datadir') / 'gyre')
 meson.add_install_script('tools/release/install-manual', get_option('datadir'))
+meson.add_postconf_script('tools/compile/configure-default-targets', 'gyre', 'gyre.1', 'gyre.bash')
 subdir('tests')
 executable('bench', bench_sources, override_options: separate_files, include_directories: root, dependencies: [run, workloads],
   build_by_default: false,

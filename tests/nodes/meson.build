@@ -1,7 +1,11 @@
 # The demo nodes. Those in Python, Node.js, Ruby and sh run as they lie here; the others are built
 # into this build folder, as LANGUAGE-NAME, bad-NAME and leaky-echo. A language whose toolchain is
 # absent is skipped with a message.
+#
+# For the tests:
+#   node_targets   the nodes that are built, without the held-out ones
 
+node_targets = []
 fs = import('fs')
 nlohmann_json = dependency('nlohmann_json', required: false)
 if nlohmann_json.found()
@@ -37,13 +41,15 @@ if nlohmann_json.found()
     endforeach
     if group == 'held_out'
       alias_target('held-out', built)
+    else
+      node_targets += built
     endif
   endforeach
   # By itself, to test that the library also compiles without join.py.
-  executable('cpp-broadcast', 'cpp/broadcast.cc', dependencies: [nlohmann_json, dependency('threads')])
+  node_targets += executable('cpp-broadcast', 'cpp/broadcast.cc', dependencies: [nlohmann_json, dependency('threads')])
   if host_arch == 'x86_64'  # It asks the processor, among others.
     # pie: a program at a fixed address would not show where it was put.
-    executable('leaky-echo', 'leaks/leaky-echo.cc', dependencies: nlohmann_json, pie: true)
+    node_targets += executable('leaky-echo', 'leaks/leaky-echo.cc', dependencies: nlohmann_json, pie: true)
   endif
 else
   message('tests/nodes: no C++ nodes: nlohmann_json not found (Debian: nlohmann-json3-dev)')
@@ -67,6 +73,7 @@ if go.found()
       },
       depends: previous,
       build_by_default: true)
+    node_targets += previous
   endforeach
 else
   message('tests/nodes: no Go nodes: go not found (Debian: golang-go)')
@@ -78,7 +85,7 @@ if java.found() and javac.found()
   subdir('java')
   foreach name, main : {'broadcast': 'Broadcast', 'echo': 'Echo', 'lin-kv-proxy': 'LinKvProxy'}
     # Made when the classes are, not when the build folder is set up.
-    custom_target('java-' + name, input: 'java/launcher.sh.in', output: 'java-' + name, depends: java_classes,
+    node_targets += custom_target('java-' + name, input: 'java/launcher.sh.in', output: 'java-' + name, depends: java_classes,
       command: ['sh', '-c', 'sed "s|@JAVA@|$1|; s|@CLASSES@|$2|; s|@MAIN@|$3|" "$4" >"$5" && chmod +x "$5"', 'sh',
         java, java_classes_dir, main, '@INPUT@', '@OUTPUT@'],
       build_by_default: true)
@@ -91,7 +98,7 @@ endif
 rustc = find_program('rustc', required: false)
 if rustc.found()
   foreach name : ['broadcast', 'echo', 'lin-kv-proxy']
-    custom_target('rust-' + name, input: ['rust' / name + '.rs', 'rust/node.rs'], output: 'rust-' + name,
+    node_targets += custom_target('rust-' + name, input: ['rust' / name + '.rs', 'rust/node.rs'], output: 'rust-' + name,
       command: [rustc, '--edition', '2021', '-O', '-o', '@OUTPUT@', '@INPUT0@'], build_by_default: true)
   endforeach
 else
@@ -102,13 +109,13 @@ erlc = find_program('erlc', required: false)
 if erlc.found()
   beams = custom_target('erlang-beams', input: ['erlang/broadcast.erl', 'erlang/json_text.erl'],
     output: ['broadcast.beam', 'json_text.beam'], command: [erlc, '-o', '@OUTDIR@', '@INPUT@'], build_by_default: true)
-  custom_target('erlang-broadcast', output: 'erlang-broadcast', depends: beams, build_by_default: true,
+  node_targets += custom_target('erlang-broadcast', output: 'erlang-broadcast', depends: beams, build_by_default: true,
     command: [files('erlang/launcher.sh'), 'erl', '@OUTDIR@', '-noshell -s broadcast main', '@OUTPUT@'])
   elixirc = find_program('elixirc', required: false)
   if elixirc.found()
     elixir_beams = custom_target('elixir-beams', input: 'elixir/broadcast.ex', output: 'Elixir.Broadcast.beam', depends: beams,
       command: [elixirc, '-pa', '@OUTDIR@', '-o', '@OUTDIR@', '@INPUT@'], build_by_default: true)
-    custom_target('elixir-broadcast', output: 'elixir-broadcast', depends: elixir_beams, build_by_default: true,
+    node_targets += custom_target('elixir-broadcast', output: 'elixir-broadcast', depends: elixir_beams, build_by_default: true,
       command: [files('erlang/launcher.sh'), 'elixir', '@OUTDIR@', '-e Broadcast.main', '@OUTPUT@'])
   else
     message('tests/nodes: no Elixir nodes: elixirc not found (Debian: elixir)')
@@ -119,7 +126,7 @@ endif
 
 dotnet = find_program('dotnet', required: false)
 if dotnet.found()
-  custom_target('csharp-broadcast', input: ['csharp/nodes.csproj', 'csharp/Broadcast.cs'], output: 'csharp-broadcast',
+  node_targets += custom_target('csharp-broadcast', input: ['csharp/nodes.csproj', 'csharp/Broadcast.cs'], output: 'csharp-broadcast',
     command: [files('csharp/build.sh'), dotnet, '@INPUT0@', '@OUTPUT@', '@PRIVATE_DIR@'], build_by_default: true)
 else
   message('tests/nodes: no C# nodes: dotnet not found')

@@ -19,7 +19,7 @@ test('pictures', find_program('python3'), args: [files('pictures_test.py'), meso
 
 if nlohmann_json.found()
   places = [gyre, meson.project_source_root(), meson.project_build_root()]
-  test('whole_runs', as_user, args: ['python3', files('whole_runs.py'), places], timeout: 300)
+  test('whole_runs', as_user, args: ['python3', files('whole_runs.py'), places], depends: node_targets, timeout: 300)
 else
   message('tests/tools: no whole runs: nlohmann_json not found (Debian: nlohmann-json3-dev)')
 endif

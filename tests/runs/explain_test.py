@@ -3,8 +3,8 @@
 rare bugs, and of those of real servers, also what happened, message by message.
 With GYRE_UPDATE_GOLDEN=1 it writes these files; read the difference before committing it."""
 
-import json
 import os
+import platform
 import re
 import unittest
 
@@ -13,8 +13,8 @@ from golden import Message, update_file
 
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
 SERVERS = "workloads/adapters/seeds"
-# Matches the heading of the commands that repeat the run, which follows what happened.
-WHOLE = r"\n## .*\n(?:(?!## ).*\n)*?.*gyre replay "
+# Matches the heading or sentence before the commands that repeat the run, which follows what happened.
+WHOLE = r"\n.*\n\n +\S*gyre (replay|test) "
 # A broadcast whose gossip ends by a mistake in its first round.
 DYING_GOSSIP = """#!/usr/bin/env python3
 import json, sys, threading
@@ -33,43 +33,34 @@ for line in sys.stdin:
 
 
 class Explain(runs.RunsTestCase):
-    def explained(self, seed):
-        """The story of a kept seed; None where this machine's run has another digest, or its server is not installed."""
-        os.chdir(ROOT)  # where seeds find their programs
-        self.addCleanup(os.chdir, self.scratch)
-        done = runs.subprocess.run([runs.GYRE, "replay", seed, "--store", self.scratch], capture_output=True, text=True,
+    def explained(self, seed, end):
+        """The story of a kept seed, up to the pattern `end`. The digest may differ from the one in the seed file."""
+        done = runs.subprocess.run([runs.GYRE, "replay", seed, "--store", self.scratch], cwd=ROOT, capture_output=True, text=True,
                                    check=False)
         if "adapters/install" in done.stdout + done.stderr:
-            print(f"SKIPPED: {seed} needs a server that is not installed")
-            return None
-        with open(seed, encoding="utf-8") as file:
-            is_another = done.returncode == 3 or json.load(file)["result"]["digest"] not in done.stdout
-        # With another version of Python, which adapters run on, a run of real servers may end in any way.
-        if not is_another or not seed.startswith(SERVERS):
-            self.assertIn(done.returncode, (1, 3), done.stdout + done.stderr)
-        if is_another:
-            print(f"{seed}: another run than where it was kept, so perhaps another story")
-            return None
-        return self.gyre("explain", self.path("latest"), status=0).out
+            self.skipTest(f"{seed} needs a server that is not installed")
+        self.assertIn(done.returncode, (1, 3), done.stdout + done.stderr)
+        text = self.gyre("explain", self.path("latest"), status=0).out
+        return runs.timeless(text[:re.search(end, text).start()])
 
     def compare(self, folder, golden_name, end_of):
         """Compares the explanation of each seed in the folder, up to a heading, with the golden file."""
         if not os.path.samefile(os.path.join(ROOT, "build"), os.environ.get("GYRE_BUILD", "build")):
             self.skipTest("seeds name programs in build/, and this is another build directory")
         seeds = sorted(name for name in os.listdir(os.path.join(ROOT, folder)) if name.endswith(".json"))
-        told = {name: self.explained(os.path.join(folder, name)) for name in seeds}
-        told = {name: text and runs.timeless(text[:re.search(end_of(name), text).start()]) for name, text in told.items()}
         path = os.path.join(ROOT, "tests/golden", golden_name)
         with open(path, encoding="utf-8") as file:
             golden = dict(re.findall(r"^<!-- ([^\n]*) -->\n(.*?)(?=\n<!-- |\Z)", file.read(), re.M | re.S))
+        for name in seeds:
+            with self.subTest(name):
+                story = self.explained(os.path.join(folder, name), end_of(name))
+                if os.environ.get("GYRE_UPDATE_GOLDEN"):
+                    golden[name] = story
+                self.assertEqual(story, golden[name])
         if os.environ.get("GYRE_UPDATE_GOLDEN"):
-            # A run that this machine cannot repeat keeps its story.
-            golden = {name: text or golden[name] for name, text in told.items()}
+            golden = {name: golden[name] for name in seeds}
             update_file(path, "\n".join(f"<!-- {name} -->\n{text}" for name, text in golden.items()))
         self.assertEqual(sorted(golden), seeds)
-        for name, text in told.items():
-            with self.subTest(name):
-                self.assertEqual(text if text is not None else golden[name], golden[name])
 
     def test_a_thread_that_died_long_before(self) -> None:
         self.write("node.py", DYING_GOSSIP, 0o755)
@@ -83,6 +74,9 @@ class Explain(runs.RunsTestCase):
 
     @runs.long
     def test_known_bugs_of_real_servers(self):
+        # With other versions of the servers, or of the Python that runs the adapters, a run may end in any way.
+        if platform.freedesktop_os_release().get("VERSION_CODENAME") != "bookworm":
+            self.skipTest("the stories of real servers need the packages of Debian 12")
         self.compare(SERVERS, "stories-of-servers.md", lambda name: WHOLE)
 
     @runs.long

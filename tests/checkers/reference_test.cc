@@ -4,7 +4,6 @@
 
 #include <cstdlib>
 #include <filesystem>
-#include <iostream>
 #include <set>
 #include <sstream>
 #include <string>
@@ -24,12 +23,11 @@
 namespace gyre::reference_test {
 namespace {
 
-// The data directory, or "" after a loud word.
+// The data directory, or "" if the case has to be skipped.
 std::string Data() {
   const char* directory = std::getenv("GYRE_DATA");
   if (directory != nullptr && std::filesystem::exists(std::string(directory) + "/index.tsv")) return directory;
-  std::cerr << "\n*** SKIPPED: no histories with known verdicts at \"" << (directory == nullptr ? "" : directory)
-            << "\"; set the meson option `data` to the directory that holds their index.tsv ***\n\n";
+  MESSAGE("SKIPPED: no histories with known verdicts: set the meson option `data` to the directory of their index.tsv");
   return "";
 }
 

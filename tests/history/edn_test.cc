@@ -91,8 +91,11 @@ TEST_CASE("no text whatever is a crash") {
       EdnReader whole(damaged);
       EdnReader half(std::string_view(damaged).substr(i));
       Edn form;
-      for (absl::StatusOr<bool> more = true; more.ok() && *more;) more = whole.Next(&form);
-      for (absl::StatusOr<bool> more = true; more.ok() && *more;) more = half.Next(&form);
+      for (EdnReader* reader : {&whole, &half}) {
+        absl::StatusOr<bool> more = true;
+        while (more.ok() && *more) more = reader->Next(&form);
+        CHECK((more.ok() || !more.status().message().empty()));
+      }
     }
   }
 }

@@ -164,7 +164,10 @@ TEST_CASE("a program below /tmp, a single file there, a link to it") {
 }
 
 TEST_CASE("a daemon's directories are there, with their owner and without the machine's data") {
-  if (geteuid() != 0) return;  // nobody else can make such a directory
+  if (geteuid() != 0) {
+    MESSAGE("SKIPPED: needs a file of another user");
+    return;
+  }
   struct Remove {
     ~Remove() { CHECK(system("rm -rf /var/lib/gyre-test-*") == 0); }
   } remove;
@@ -301,7 +304,10 @@ std::string InChild(Body body) {
 }
 
 TEST_CASE("an unprivileged user gets the same by a user namespace") {
-  if (geteuid() != 0) return;  // then the other cases have shown it
+  if (geteuid() != 0) {
+    MESSAGE("SKIPPED: only root can change to another user");
+    return;
+  }
   const std::string text = InChild([] {
     if (setresgid(65534, 65534, 65534) != 0 || setresuid(65534, 65534, 65534) != 0) return std::string("no nobody");
     prctl(PR_SET_DUMPABLE, 1);  // the change of user has cleared it

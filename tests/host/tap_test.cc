@@ -125,11 +125,18 @@ int TryOnBusyMachine(const Stub& stub) {
 
 // A thread of the kernel completes an address of IPv6, and on a busy machine it comes late.
 TEST_CASE("a node can send from its addresses as soon as it has them") {
-  if (access("/proc/net/if_inet6", F_OK) != 0) return;
+  if (access("/proc/net/if_inet6", F_OK) != 0) {
+    MESSAGE("SKIPPED: this machine has no IPv6");
+    return;
+  }
   for (int i = 0; i < 20; ++i) {
     const Stub stub;
-    if (!stub.made()) return;
-    CHECK(TryOnBusyMachine(stub) != 1);
+    const int result = stub.made() ? TryOnBusyMachine(stub) : 2;
+    if (result == 2) {
+      MESSAGE("SKIPPED: this user cannot enter a network namespace with a tap device");
+      return;
+    }
+    CHECK(result == 0);
   }
 }
 

@@ -170,7 +170,10 @@ TEST_CASE("gettimeofday") {
 TEST_CASE("time, where the architecture has it") {
   PatchedVdso vdso;
   auto* time = vdso.Function<time_t(time_t*)>("_time");
-  if (time == nullptr) return;
+  if (time == nullptr) {
+    MESSAGE("SKIPPED: this vDSO has no function time");
+    return;
+  }
   vdso.page().now = 7'654'321'999;
   time_t stored = 0;
   CHECK(time(&stored) == kRealtime / 1'000'000'000 + 7);

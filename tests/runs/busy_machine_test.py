@@ -96,7 +96,10 @@ class BusyMachine(runs.RunsTestCase):
                   "socket_readback", "tcp_reuseport", "terminal"]
         loops = ["sh -c 'while :; do : < /dev/null; done'"]
         if platform.machine() == "x86_64":
-            guests += ["spin_locks"] + (["lang/go_busy"] if os.path.exists(f"{runs.BUILT}/../guests/lang/go_busy") else [])
+            guests += ["spin_locks"]
+            with self.subTest("Go"):
+                runs.built("../guests/lang/go_busy")
+                guests += ["lang/go_busy"]
             loops += ["bash -c 'while :; do i=$((i + 1)); done'", "python3 -c 'for i in range(10**12): pass'"]
         script = " && ".join([f'"$0/{guest}"' for guest in guests] + [f"{{ timeout 0.02 {loop}; [ $? = 124 ]; }}" for loop in loops])
 

@@ -253,7 +253,7 @@ class Project:
 
     def shared_start(self):
         if not runs.has_snapshots():
-            return
+            self.case.skipTest("this machine has no snapshots")
         if self.is_command:
             self.shared_runner()
             return

@@ -34,7 +34,8 @@ class New(runs.RunsTestCase):
                 few = language != "python" and not runs.ALL
                 pairs += [(language, workload) for workload in (("lin-kv",) if few else workloads)]
             else:
-                print(f"{language} is not tested: there is no {TOOLS[language]}")
+                with self.subTest(language):
+                    self.skipTest(f"{TOOLS[language]} is not installed")
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
             for pair, done in zip(pairs, pool.map(self.make_and_run, pairs)):
                 with self.subTest(pair):

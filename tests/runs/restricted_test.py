@@ -137,10 +137,12 @@ class Restricted(runs.RunsTestCase):
     def test_no_namespaces(self):
         """As in a default container: runs go on, leaky by name, for root and for others, and leave no process."""
         os.chmod(self.scratch, 0o777)
-        for user in (None, 65534) if os.geteuid() == 0 else (None,):
+        for user in None, 65534:
             for words in ([runs.built("cpp-echo")], [runs.node("bad/spawn-wrapper.sh"), "--", runs.built("cpp-echo")],
                           [runs.node("python/echo.py"), "--doublecheck"]):
                 with self.subTest(f"{user} {words}"):
+                    if user is not None and os.geteuid() != 0:
+                        self.skipTest("only root can change to another user")
                     before = set(os.listdir("/proc"))
                     shutil.rmtree("/tmp/gyre-node", ignore_errors=True)
                     shutil.rmtree(self.path("store"), ignore_errors=True)

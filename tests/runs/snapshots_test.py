@@ -198,8 +198,9 @@ class AnyStep(SnapshotTestCase):
         workloads = {row[1]: row[2].split()[1] for row in rows if row[0] == "options"}
         programs = {row[2].replace("build/tests/nodes", runs.BUILT): workloads[row[1]] for row in rows if row[0] == "right"}
         programs |= {f"{runs.BUILT}/{name}": "broadcast" for name in sorted(os.listdir(runs.BUILT)) if name.endswith("-broadcast")}
-        programs |= {f"tests/nodes/{language}/broadcast.{ending}": "broadcast"
-                     for language, ending in (("node", "js"), ("ruby", "rb")) if shutil.which(language)}
+        for script in "node/broadcast.js", "ruby/broadcast.rb":
+            with self.subTest(script):  # skipped where its interpreter is missing
+                programs[runs.node(script)] = "broadcast"
         for command, workload in programs.items():
             program, _, arguments = command.partition(" ")
             options = f"-w {workload} --bin {os.path.join(ROOT, program)} --node-count 2 --rate 20 --time-limit 1 --converge-within 0.2"

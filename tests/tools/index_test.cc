@@ -6,7 +6,6 @@
 #include <cmath>
 #include <cstdlib>
 #include <filesystem>
-#include <iostream>
 #include <iterator>
 #include <map>
 #include <optional>
@@ -116,8 +115,8 @@ std::string KafkaDifferences(const Json& expected, const Json& result) {
   if (const Json* errors = expected.Find("errors")) {
     for (const auto& [type, listed] : errors->AsObject()) {
       const Json* told = result.Find(type);
-      const bool same = !listed.is_array() || (told != nullptr &&
-                                               *told->Find("count") == Json(int64_t(listed.AsArray().size())));
+      const bool same =
+          !listed.is_array() || (told != nullptr && *told->Find("count") == Json(int64_t(listed.AsArray().size())));
       if (told == nullptr || !same) differences += Concat("errors of ", type, " should be ", listed.Dump(), "; ");
     }
   }
@@ -134,8 +133,7 @@ std::string KafkaDifferences(const Json& expected, const Json& result) {
 std::string Data() {
   const char* directory = std::getenv("GYRE_DATA");
   if (directory != nullptr && std::filesystem::exists(std::string(directory) + "/index.tsv")) return directory;
-  std::cerr << "\n*** SKIPPED: no histories with known verdicts at \"" << (directory == nullptr ? "" : directory)
-            << "\"; set the meson option `data` to the directory that holds their index.tsv ***\n\n";
+  MESSAGE("SKIPPED: no histories with known verdicts: set the meson option `data` to the directory of their index.tsv");
   return "";
 }
 

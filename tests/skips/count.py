@@ -16,7 +16,8 @@ from pathlib import Path
 
 LISTED = Path(__file__).with_name("listed.txt")
 # The case belongs to a part that was not selected: see tests/tiers/tiers.py, and `wide` in tests/runs/runs.py.
-SELECTION = re.compile(r"only in the part \S+|wide: with --all")
+# Or the part `newer` has run it.
+SELECTION = re.compile(r"only in the part \S+|wide: with --all|passed on another system")
 UNITTEST_SKIP = re.compile(r"""(?m)\bskipped (['"])(?:SKIPPED: )?(.*)\1$""")
 UNITTEST_COUNT = re.compile(r"(?m)^(?:OK|FAILED) \(.*?skipped=(\d+)")
 PRINTED_SKIP = re.compile(r"SKIPPED: (.*)")

@@ -21,6 +21,7 @@ class Count(unittest.TestCase):
         for output, expected in [
             ("OK\n", (0, 0)),
             ("test_a (A.test_a) ... skipped 'only in the part long'\n\nOK (skipped=1)\n", (0, 0)),
+            ("test_a (A.test_a) ... skipped 'passed on another system'\n\nOK (skipped=1)\n", (0, 0)),
             ("test_a (A.test_a) ... skipped 'SKIPPED: this machine has no snapshots'\n\nOK (skipped=1)\n", (1, 0)),
             ("test_a (A.test_a) ... skipped 'go is not installed'\n\nOK (skipped=1)\n", (1, 1)),
             ("ss\nOK (skipped=2)\n", (2, 1)),

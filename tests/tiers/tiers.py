@@ -1,6 +1,7 @@
 """Assigns unittest cases to the parts of tools/check, and prints the CPU time of each case for costs.py.
 
 GYRE_PARTS lists the selected parts, separated by spaces. If it is not set, the cases of all parts run.
+GYRE_PASSED may name a file from remaining.py. The cases in that file have passed on another system, and are skipped.
 """
 
 from __future__ import annotations
@@ -9,9 +10,11 @@ import os
 import sys
 import unittest
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any, TypeVar
 
 Test = TypeVar("Test", bound=Callable[..., Any])
+PASSED = set(Path(os.environ.get("GYRE_PASSED") or os.devnull).read_text(encoding="utf-8").splitlines())
 
 
 def is_selected(name: str) -> bool:
@@ -30,10 +33,22 @@ def cpu_seconds() -> float:
     return sum(os.times()[:4])
 
 
+def count_not_passed(result: unittest.TestResult | None) -> int:
+    """Counts subtests too."""
+    return 0 if result is None else len(result.errors) + len(result.failures) + len(result.skipped)
+
+
 class TimedCase(unittest.TestCase):
     def run(self, result: unittest.TestResult | None = None) -> unittest.TestResult | None:
-        start = cpu_seconds()
+        method, case = getattr(self, self._testMethodName), self.id().removeprefix("__main__.")
+        # The arguments are part of the key, because an option such as --all makes a case do more.
+        arguments: list[str] = getattr(sys, "orig_argv", sys.argv)[1:]
+        key = " ".join([*(os.path.basename(word) for word in arguments), case])
+        if key in PASSED:
+            setattr(self, self._testMethodName, unittest.skip("passed on another system")(method))
+        start, before = cpu_seconds(), count_not_passed(result)
         result = super().run(result)
-        name = getattr(getattr(self, self._testMethodName), "part", getattr(self, "part", "-"))
-        print(f"cpu: {cpu_seconds() - start:.2f} {name} {self.id().removeprefix('__main__.')}", file=sys.stderr)
+        print(f"cpu: {cpu_seconds() - start:.2f} {getattr(method, 'part', getattr(self, 'part', '-'))} {case}", file=sys.stderr)
+        if count_not_passed(result) == before:
+            print(f"passed: {key}", file=sys.stderr)
         return result

@@ -44,6 +44,7 @@
 #include "sim/host/threads/thread_lives.h"
 #include "sim/host/threads/thread_order.h"
 #include "sim/host/threads/yielders.h"
+#include "sim/host/tracee/copy_paths.h"
 #include "sim/host/tracee/deadlines.h"
 #include "sim/host/tracee/node_addresses.h"
 #include "sim/host/tracee/place.h"
@@ -186,7 +187,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   sandbox.stdin_read = no_input.valid() ? no_input.get() : node.in.read_end();
   sandbox.stdout_write = speaks_no_protocol ? node.err.write_end() : node.out.write_end();
   sandbox.stderr_write = node.err.write_end();
-  sandbox.real_directory = [&] { return directories_.For(index_, files); };
+  sandbox.make_real_place = [&](const Program& program) { return MakeRealPlace(program, files); };
   node.disk = disk_.get();
   if (disk_ != nullptr) disk_->Restart();
   if (files == Files::kEmpty) {
@@ -423,7 +424,7 @@ void ProcessNode::TakeFindings(StepResult* result) {
     node.Find("log-limit", "log-limit", {{"limit_mib", spec_.limits.output_bytes >> 20}, {"dropped", dropped}});
   }
   result->fault_requests = std::exchange(node.fault_requests, {});
-  result->log = node.err.TakeBytes();
+  result->log = copy_.has_value() ? WithOriginalPaths(node.err.TakeBytes()) : node.err.TakeBytes();
   node.assertions.Read();
   result->assertions = node.assertions.TakeBytes();
   for (NodeFinding& finding : node.findings) result->findings.push_back(std::move(finding));

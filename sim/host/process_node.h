@@ -11,9 +11,11 @@
 #include "sim/host/compute/watchdog.h"
 #include "sim/host/disk/disk.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/project_copy.h"
 #include "sim/host/host.h"
 #include "sim/host/snapshot/snapshot.h"
 #include "sim/host/start/real_directory.h"
+#include "sim/host/start/sandbox.h"
 #include "sim/host/start/shared_volumes.h"
 #include "sim/host/tracee/node_state.h"
 #include "sim/nodes/node.h"
@@ -81,6 +83,7 @@ class ProcessNode : public Node, public Machine {
   void FindProjectDevices();
   // A path that leads to the changes of the node in its view of the project.
   std::string ChangesOfView() const;
+  absl::StatusOr<RealPlace> MakeRealPlace(Program program, Files files);
   absl::Status AddFirstFiles();
   bool HasOwnDate() const { return spec_.command.has_value() && spec_.command->date.has_value(); }
   bool DrawsMachine() const { return config_.machine.has_value() && config_.Pauses(spec_); }
@@ -112,6 +115,7 @@ class ProcessNode : public Node, public Machine {
   std::unique_ptr<NodeState> state_;
   ScopedFd volume_;         // holds the node's files, beyond its end
   KeptFiles kept_;          // what was known of them at its end
+  std::optional<ProjectCopy> copy_;  // without mounts; it outlives a restart, as the volume does
   uint64_t volume_device_ = 0;
   uint64_t view_device_ = 0;
   std::unique_ptr<Disk> disk_;  // where the run's faults strike its files

@@ -4,10 +4,13 @@
 #include <filesystem>
 
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
 #include "sim/base/project.h"
+#include "sim/host/calls/write_guard.h"
 #include "sim/host/files/cgroup_files.h"
 #include "sim/host/files/given_files.h"
 #include "sim/host/process_node.h"
+#include "sim/host/tracee/copy_paths.h"
 #include "sim/host/tracee/node_addresses.h"
 #include "sim/host/tracee/processors.h"
 
@@ -73,14 +76,51 @@ void ProcessNode::FindProjectDevices() {
 
 std::string ProcessNode::ChangesOfView() const { return UpperOf(ViewOnVolume(volume_)); }
 
+absl::StatusOr<RealPlace> ProcessNode::MakeRealPlace(Program program, Files files) {
+  const absl::StatusOr<std::string> directory = directories_.For(index_, files);
+  if (!directory.ok()) return directory.status();
+  const Relocation& relocation = config_.relocation;
+  state_->guard = std::make_shared<WriteGuard>(std::vector{*directory, PlaceOfCopy(*directory)}, spec_, relocation);
+  if (files == Files::kEmpty && !DirectoryToCopy(spec_).empty()) {
+    absl::StatusOr<ProjectCopy> copy = ProjectCopy::Create(spec_, relocation, *directory);
+    if (!copy.ok()) return copy.status();
+    copy_ = *std::move(copy);
+  }
+  for (std::string& arg : program.args) arg = Relocated(arg, *directory);
+  for (auto& [name, value] : program.env) value = Relocated(value, *directory);
+  RealPlace place = {*directory, spec_.command.has_value() ? spec_.command->directory : *directory};
+  if (copy_.has_value()) {
+    place.working_directory = PlaceOfCopy(*directory) + StartDirectoryOf(spec_);
+    // The original has its recorded path in a replay, but an argument may also have the real one.
+    std::vector<MovedDirectory> moves = {{copy_->original(), copy_->path()}};
+    moves.push_back({relocation.ToReal(copy_->original()), copy_->path()});
+    program = Relocation{moves}.ToReal(std::move(program));
+  }
+  place.working_directory = relocation.ToReal(place.working_directory);
+  place.program = relocation.ToReal(std::move(program));
+  if (!spec_.command.has_value()) return place;
+  // A command can add files to its home directory, which has links to those of the real one.
+  Environment& env = place.program.env;
+  for (auto& [name, value] : env) {
+    if (name != "HOME" || value.starts_with(kNodeDirectory)) continue;
+    if (files == Files::kEmpty) LinkEntries(*state_, value, *directory);
+    value = *directory;
+  }
+  if (IsAtOrBelow("/tmp", place.working_directory)) env.emplace_back("TMPDIR", *directory);  // /tmp is read-only then
+  return place;
+}
+
 absl::Status ProcessNode::AddFirstFiles() {
   NodeState& node = *state_;
   const std::string root = Concat("/proc/", node.stub, "/root");
-  if (spec_.first_files != nullptr)
-    return ExtractArchive(*spec_.first_files, root + node.directory, ViewOnVolume(volume_));
+  if (spec_.first_files != nullptr) {
+    const std::string view = copy_.has_value() ? copy_->path() : ViewOnVolume(volume_);
+    return ExtractArchive(*spec_.first_files, root + node.directory, view);
+  }
+  if (copy_.has_value()) return CopyGivenFiles(node, PlaceOfCopy(node.directory) + StartDirectoryOf(spec_));
   if (spec_.command.has_value() && node.private_files) return CopyGivenFiles(node, root + spec_.command->directory);
   if (node.view_device != 0) return CopyGivenFiles(node, root + spec_.project.directory);
-  LinkProjectFiles(node, root + node.directory);
+  LinkEntries(node, spec_.project.directory, root + node.directory);
   return CopyGivenFiles(node, root + node.directory);
 }
 
@@ -92,9 +132,14 @@ void ProcessNode::KeepFiles() {
   if (spec_.last_files != nullptr) {
     *spec_.last_files = ArchiveOf(root + node.directory, ArchivePart::kHome);
     if (node.view_device != 0) *spec_.last_files += ArchiveOf(ChangesOfView(), ArchivePart::kView);
+    if (copy_.has_value()) *spec_.last_files += copy_->Changes();
   }
   if (config_.keep_files.empty()) return;
   const std::string kept = Concat(config_.keep_files, "/", spec_.name);
+  if (const std::string changes = copy_.has_value() && !spec_.command.has_value() ? copy_->Changes() : "";
+      !changes.empty() && MakeDirectories(kept + "/project").ok()) {
+    ExtractArchive(changes, "", kept + "/project").IgnoreError();
+  }
   // Without mounts, other nodes write to /tmp too.
   if (node.directory != kNodeDirectory) return CopyRegularFiles(root + node.directory, kept + kNodeDirectory, node, {});
   std::vector<std::string> places;

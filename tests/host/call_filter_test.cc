@@ -16,6 +16,7 @@
 #include "sim/host/calls/call_filter.h"
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/call_table.h"
+#include "sim/host/calls/write_guard.h"
 
 namespace gyre::call_filter_test {
 namespace {
@@ -97,7 +98,7 @@ TEST_CASE("the program decides as the table says, in few steps") {
         const uint32_t decision = Decision(program, CallData(nr, args), &steps);
         uint32_t expected = SECCOMP_RET_ALLOW;
         if (const int error = RefusalOf(nr)) expected = SECCOMP_RET_ERRNO | static_cast<uint32_t>(error);
-        if (IsWatched(nr, args, options)) expected = SECCOMP_RET_TRACE;
+        if (IsWatched(nr, args, options) || (options.virtual_pids && MayChangeFile(nr))) expected = SECCOMP_RET_TRACE;
         CHECK_MESSAGE(decision == expected, absl::StrCat("call ", nr, " with ", value, ", options ", bits));
         CHECK_MESSAGE(steps <= 40, nr);
       }

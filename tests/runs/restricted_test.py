@@ -53,6 +53,47 @@ for count, line in enumerate(sys.stdin):
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
 """
 
+# Tries each way to change the real project, whose path it gets in a form that gyre does not rewrite.
+WRITER = r"""import errno, os, socket, sys
+real = sys.argv[1].replace("|", "/")
+db, directory = real + "/data/dev.db", os.open(real + "/data", os.O_RDONLY)
+fd = os.open(db, os.O_RDONLY)
+os.symlink(db, "link")
+os.symlink(real + "/new", "dangling")
+attempts = [
+    'open(db, "a")', 'open(real + "/new", "x")', 'os.open(db, os.O_RDONLY | os.O_TRUNC)', 'os.truncate(db, 0)',
+    'os.unlink(db)', 'os.unlink("dev.db", dir_fd=directory)', 'os.rmdir(real + "/empty")', 'os.mkdir(real + "/new")',
+    'os.rename(db, "mine")', 'os.rename("link", db)', 'os.rename(real, real + "-moved")',
+    'os.rename(os.path.dirname(real), os.path.dirname(real) + "-moved")', 'os.link("writer.py", real + "/new")',
+    'os.symlink("x", real + "/new")', 'os.mkfifo(real + "/new")', 'socket.socket(socket.AF_UNIX).bind(real + "/new")',
+    'os.chmod(db, 0)', 'os.chmod(fd, 0)', 'os.chown(db, -1, os.getgid())', 'os.utime(db)', 'os.utime(fd)',
+    'os.setxattr(db, "user.x", b"")', 'open("link", "w")', 'open("dangling", "w")', 'open(f"/dev/fd/{fd}", "w")',
+    'open(f"/proc/{os.getpid()}/fd/{fd}", "w")', 'open("/proc/self/root" + db, "w")',
+    'open("node_modules/left-pad/index.js", "w")', 'open("node_modules/left-pad/../../new", "w")',
+    'open(".venv/lib/python3.11/new", "w")', 'os.chdir(real) or open("new", "w")',
+]
+for attempt in ['os.link(db, "mine")', *attempts]:
+    try:
+        eval(attempt)
+    except OSError as error:
+        assert error.errno == (errno.EROFS if attempt in attempts else errno.EXDEV), (attempt, error)
+    else:
+        sys.exit(attempt + " has succeeded")
+os.makedirs(real + "/data", exist_ok=True)
+"""
+# Finds the files as the user left them, and then changes them in ordinary ways.
+TIDY = """#!/bin/sh -e
+cd "$(dirname "$0")"
+grep -q week data/dev.db && grep -q pad node_modules/left-pad/index.js && test ! -e made -a ! -e "$HOME/made" || exit 7
+grep -q door ../neighbor
+for link in absolute relative node_modules/own; do echo $link >>$link/dev.db; done
+test "$(wc -l <data/dev.db)" = 4
+rm -r data
+mkdir -p made/closed node_modules/.cache/tool "$HOME/made" && chmod 500 made
+echo output >/dev/stderr
+exec "$@"
+"""
+
 EPERM, ENOSYS = 0x00050000 | 1, 0x00050000 | 38  # SECCOMP_RET_ERRNO
 NEW_NAMESPACES = 0x7E020000                       # CLONE_NEWNS, CLONE_NEWPID, ...
 
@@ -86,7 +127,7 @@ class Restricted(runs.RunsTestCase):
         self.write("gyre", f'#!/bin/sh\nexec {sys.executable} -c "{program}" {runs.GYRE} "$@"\n', 0o755)
         real, runs.GYRE = runs.GYRE, self.path("gyre")
         try:
-            if words and words[0] in ("doctor", "run", "sweep"):
+            if words and words[0] in ("doctor", "replay", "run", "sweep", "test"):
                 return self.gyre(*words, status=status)
             return self.gyre("test", "-w", "echo", "--nodes", "n1", "--time-limit", "1", "--seed", "1", "--env",
                              f"MARK={self.scratch}", "--bin", *(words or [runs.built("cpp-echo")]), status=status)
@@ -195,6 +236,66 @@ class Restricted(runs.RunsTestCase):
     def test_container_without_randomization(self):
         """Where addresses are not randomized, the nodes' system calls are the same as well."""
         self.contained(tuple(call for call in CONTAINER if call != PERSONALITY), LOSSES, ["--doublecheck"])
+
+    def make_project(self):
+        """Makes the scratch directory a project in a directory of its own. Returns a check that it is unchanged."""
+        self.write("neighbor", "next door\n")
+        self.scratch = self.path("app")
+        for directory in ("data", "empty", "node_modules/left-pad", "node_modules/.cache", ".venv/lib/python3.11"):
+            os.makedirs(self.path(directory))
+        self.write("data/dev.db", "a week of work\n")
+        self.write("node_modules/left-pad/index.js", "pad\n")
+        self.write("writer.py", WRITER)
+        self.write("tidy", TIDY, 0o755)
+        for link, target in ("absolute", self.path("data")), ("relative", "../app/data"), ("node_modules/own", "../data"):
+            os.symlink(target, self.path(link))
+
+        def state():
+            command = ["find", ".", "-mindepth", "1", "-name", "store", "-prune", "-o", "!", "-name", "gyre", "-printf", "%p %C@\n"]
+            return sorted(subprocess.check_output(command, cwd=self.scratch, text=True).splitlines())
+
+        before = state()
+        return lambda: self.assertEqual(state(), before)
+
+    def test_no_call_changes_the_real_project(self):
+        assert_unchanged = self.make_project()
+        for calls in CONTAINER, MOUNT_SETATTR:
+            self.without(calls, 0, ["run", "--seed", "1", "--", "/usr/bin/python3", "writer.py", self.scratch.replace("/", "|")])
+            assert_unchanged()
+        findings = json.loads(self.read("store/latest/results.json"))["findings"]
+        self.assertIn(f"could not change {self.scratch}/data/dev.db: ", findings[-1]["text"])
+        done = self.without(CONTAINER, 1, ["run", "--seed", "1", "--", "touch", "node_modules/left-pad/new"])
+        Message("hint-real-files-read-only").assert_in(done.out)
+
+    def test_each_seed_and_node_has_its_own_copy(self):
+        assert_unchanged = self.make_project()
+        self.without(CONTAINER, 0, ["run", "--seeds", "1-3", "--jobs", "1", "--", "./tidy", "true"])
+        self.without(CONTAINER, 0, ["test", "-w", "echo", "--bin", "./tidy", "--files", ".", "--node-count", "2", "--seed", "1",
+                                    "--time-limit", "1", "--keep-files", "--", runs.built("cpp-echo")])
+        self.assertEqual(sorted(os.listdir(self.path("store/latest/node-files/n1/project"))), ["made", "node_modules"])
+        self.without(CONTAINER, 0, ["replay", "store/latest"])
+        assert_unchanged()
+
+    def test_a_service_starts_with_the_changes_of_its_setup(self):
+        assert_unchanged = self.make_project()
+        self.without(CONTAINER, 0, ["test", "--service", "db=sh -c 'test -d made -a ! -e data -a -e tidy && echo as set up >&2; sleep 9'",
+                                    "--setup", "db=./tidy true", "--client", "./tidy true", "--files", ".", "--seed", "1"])
+        self.assertIn("as set up", self.read("store/latest/node-logs/db.log"))
+        assert_unchanged()
+
+    def test_the_project_is_read_only_without_files(self):
+        assert_unchanged = self.make_project()
+        done = self.without(CONTAINER, 1, ["./tidy"])
+        self.assertIn("could not change SCRATCH/data/dev.db: ", " ".join(done.out.split()))
+        assert_unchanged()
+
+    def test_a_large_project_is_rejected_but_dependencies_do_not_count(self):
+        self.make_project()
+        words = ["run", "--seed", "1", "--max-files", "1", "--", "true"]
+        self.write("node_modules/left-pad/large", "x" * (2 << 20))
+        self.without(CONTAINER, 0, words)
+        self.write("large", "x" * (2 << 20))
+        self.assertEqual(self.without(CONTAINER, 254, words).err, Message("project-too-large-to-copy"))
 
     def test_doctor(self):
         """Each loss of a default container and its remedy, in full text."""

@@ -228,7 +228,7 @@ absl::Status FindPrograms(RunConfig* run, std::vector<std::string>* notes) {
   if (absl::Status status = FindProgram(option, *run, &run->program, notes); !status.ok()) return status;
   if (!run->directory.empty() && (!CanBeProject(run->directory) || HasMountBelow(run->directory))) {
     notes->emplace_back(
-        "--files .: this directory is shared or contains a mount, so nodes get read-only links to its files.");
+        "--files .: this directory is shared or contains a mount, so nodes may get only read-only links.");
   }
   for (NodeConfig& node : run->nodes) {
     if (node.traits.is_server && node.program == Program(run->program)) node.program.reset();

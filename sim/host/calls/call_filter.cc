@@ -17,6 +17,7 @@
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/call_table.h"
 #include "sim/host/calls/memory.h"
+#include "sim/host/calls/write_guard.h"
 
 namespace gyre {
 namespace {
@@ -116,7 +117,9 @@ Body BodyOf(int nr, const std::vector<CallRow>& rows, const FilterOptions& optio
     body.push_back(Decide(traps ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | static_cast<uint32_t>(row.error)));
     return body;
   }
-  body.push_back(Decide(!rows.empty() ? SECCOMP_RET_ALLOW : SECCOMP_RET_ERRNO | ENOSYS));
+  // A node without a pid namespace has no mount namespace either, so a WriteGuard checks its calls.
+  const uint32_t allowed = options.virtual_pids && MayChangeFile(number) ? SECCOMP_RET_TRACE : SECCOMP_RET_ALLOW;
+  body.push_back(Decide(!rows.empty() ? allowed : SECCOMP_RET_ERRNO | ENOSYS));
   return body;
 }
 

@@ -21,19 +21,6 @@
 namespace gyre {
 namespace {
 
-// Returns an errno, or 0. std::filesystem::copy_file would report a full disk as EIO.
-int CopyContent(const std::string& from, const std::string& to, mode_t mode) {
-  const int source = open(from.c_str(), O_RDONLY | O_CLOEXEC);
-  if (source < 0) return errno;
-  const int target = open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-  ssize_t sent = target >= 0 && fchmod(target, mode) == 0 ? 1 : -1;
-  while (sent > 0 || (sent < 0 && errno == EINTR)) sent = sendfile(target, source, nullptr, 1 << 30);
-  const int error = sent < 0 ? errno : 0;
-  close(source);
-  if (target >= 0) close(target);
-  return error;
-}
-
 // Returns an errno, or 0. Sockets and pipes are left out.
 int CopyTree(NodeState& node, const std::string& from, const std::string& to) {
   struct stat status = {};
@@ -73,17 +60,19 @@ bool IsOpaque(const std::string& path) {
          lgetxattr(path.c_str(), "trusted.overlay.opaque", nullptr, 0) > 0;
 }
 
+std::string ContentForArchive(const std::string& path, mode_t mode) {
+  std::error_code ignored;
+  return S_ISREG(mode) ? ReadFile(path).value_or("") : std::filesystem::read_symlink(path, ignored).string();
+}
+
 void AddToArchive(const std::string& directory, const std::string& target, std::string* archive) {
   for (const std::string& name : ListDirectory(directory).value_or(std::vector<std::string>())) {
     const std::string path = Concat(directory, "/", name);
     const std::string copy = Concat(target, "/", name);
     struct stat status = {};
     if (lstat(path.c_str(), &status) != 0) continue;
-    std::error_code ignored;
-    const std::string content =
-        S_ISREG(status.st_mode) ? ReadFile(path).value_or("") : std::filesystem::read_symlink(path, ignored).string();
     if (S_ISDIR(status.st_mode) && IsOpaque(path)) AddEntry(kRemoved, copy, "", archive);
-    AddEntry(status.st_mode, copy, content, archive);
+    AddEntry(status.st_mode, copy, ContentForArchive(path, status.st_mode), archive);
     if (S_ISDIR(status.st_mode)) AddToArchive(path, copy, archive);
   }
 }
@@ -108,6 +97,19 @@ bool Create(const std::string& path, mode_t mode, std::string_view content) {
 
 }  // namespace
 
+// std::filesystem::copy_file would report a full disk as EIO.
+int CopyContent(const std::string& from, const std::string& to, mode_t mode) {
+  const int source = open(from.c_str(), O_RDONLY | O_CLOEXEC);
+  if (source < 0) return errno;
+  const int target = open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+  ssize_t sent = target >= 0 && fchmod(target, mode) == 0 ? 1 : -1;
+  while (sent > 0 || (sent < 0 && errno == EINTR)) sent = sendfile(target, source, nullptr, 1 << 30);
+  const int error = sent < 0 ? errno : 0;
+  close(source);
+  if (target >= 0) close(target);
+  return error;
+}
+
 absl::Status ExtractArchive(std::string_view archive, const std::string& home, const std::string& view) {
   for (ArchiveHeader header = {}; !archive.empty(); archive.remove_prefix(header.content_bytes)) {
     std::memcpy(&header, archive.data(), sizeof header);
@@ -127,11 +129,21 @@ std::string ArchiveOf(const std::string& directory, ArchivePart part) {
   return archive;
 }
 
-void LinkProjectFiles(const NodeState& node, const std::string& directory) {
-  const std::string& project = node.spec->project.directory;
-  if (project.empty()) return;
-  for (const std::string& name : ListDirectory(node.MachinePathOf(project)).value_or(std::vector<std::string>())) {
-    (void)!symlink(Concat(project, "/", name).c_str(), Concat(directory, "/", name).c_str());
+std::string ArchiveOfFile(const std::string& directory, const std::string& file, ArchivePart part) {
+  const std::string path = directory + file;
+  struct stat status = {};
+  const mode_t mode = lstat(path.c_str(), &status) == 0 ? status.st_mode : kRemoved;
+  std::string archive;
+  AddEntry(mode, static_cast<char>(part) + file, ContentForArchive(path, mode), &archive);
+  return archive;
+}
+
+void LinkEntries(const NodeState& node, const std::string& from, const std::string& to) {
+  if (from.empty()) return;
+  const std::string real = node.MachinePathOf(from);
+  for (const std::string& name : ListDirectory(real).value_or(std::vector<std::string>())) {
+    // Only mounts can show a directory at its recorded path.
+    (void)!symlink(Concat(node.guard == nullptr ? from : real, "/", name).c_str(), Concat(to, "/", name).c_str());
   }
 }
 

@@ -203,7 +203,7 @@ void RebindFiles(NodeFiles& part, const Renumbering& numbers) {
                           sees_removed_file, volume_blocks, reserved, file_clock,
                           project_devices, shared_mounts, awaits_lock, listings, next_listing, files, plain_code,
                           file_numbers, most_files, devices, directory, stand_in, root, has_inotify, watched_paths,
-                          cookies, disk] = part;
+                          cookies, disk, guard] = part;
   const auto device = [&](uint64_t old) { return Renumbered(numbers.devices, old); };
   for (std::set<uint64_t>* set : {&private_devices, &kernel_devices}) {
     for (const uint64_t old : std::exchange(*set, {})) set->insert(device(old));

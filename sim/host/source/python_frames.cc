@@ -12,6 +12,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/utf8.h"
+#include "sim/host/tracee/copy_paths.h"
 
 namespace gyre {
 namespace {
@@ -57,7 +58,7 @@ class Interpreter {
     return {FileOf(code), index < 0 ? first : lines[static_cast<size_t>(index)], Text(Word(code + layout_.name))};
   }
 
-  std::string FileOf(uint64_t code) const { return Text(Word(code + layout_.file)); }
+  std::string FileOf(uint64_t code) const { return WithOriginalPaths(Text(Word(code + layout_.file))); }
 
   bool IsCode(uint64_t object, const PythonSymbols& symbols) const {
     const auto type_at = [&](uint64_t field) { return Word(Word(object + field) + layout_.type); };

@@ -13,6 +13,7 @@
 #include "sim/base/file.h"
 #include "sim/host/source/line_report.h"
 #include "sim/host/source/sampled_sites.h"
+#include "sim/host/tracee/copy_paths.h"
 #include "sim/host/tracee/file_identity.h"
 
 namespace gyre {
@@ -51,7 +52,7 @@ const LineTable* SiteTables::LinesOf(const Process& process, const Mapping& mapp
   struct stat status{};
   if (fstat(file.get(), &status) != 0) return nullptr;
   const std::string project = ProjectOf(*node_.spec);
-  const bool is_outside = !Project(project).Contains(path);
+  const bool is_outside = !Project(project).Contains(WithOriginalPaths(path));
   const bool is_installed = is_own && is_outside && !is_server && (is_shared_library || IsTool(*node_.spec, path));
   using TableKey = std::tuple<std::string, FileIdentity, bool, bool, std::vector<std::string>, std::string>;
   static auto& tables = *new std::map<TableKey, LineTable>;

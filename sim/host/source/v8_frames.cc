@@ -17,6 +17,7 @@
 #include "sim/base/utf8.h"
 #include "sim/host/arch/breakpoint.h"
 #include "sim/host/source/source_map.h"
+#include "sim/host/tracee/copy_paths.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {
@@ -93,6 +94,7 @@ class V8Heap {
     std::string file;
     for (const char16_t unit : Text(Field(script, "class_Script__name"))) AppendUtf8(unit, &file);
     if (file.starts_with("file://")) file.erase(0, std::strlen("file://"));
+    file = WithOriginalPaths(std::move(file));
     if (file.empty() || file.starts_with("node:") || !is_wanted(file)) return {};
     const std::u16string source = Text(Field(script, "class_Script__source"));
     if (position > std::ssize(source)) return {};

@@ -169,7 +169,8 @@ void MountMachineFiles(const StubPlan& plan) {
   }
   mount_attr attributes{};
   attributes.attr_set = MOUNT_ATTR_RDONLY;
-  if (mount_setattr(AT_FDCWD, "/", AT_RECURSIVE, &attributes, sizeof attributes) != 0) Lose(SetupStep::kReadOnlyTree);
+  // Without this the node could write to real files. The attempt without namespaces has a WriteGuard instead.
+  if (mount_setattr(AT_FDCWD, "/", AT_RECURSIVE, &attributes, sizeof attributes) != 0) Refuse(SetupStep::kReadOnlyTree);
 
   MountPrivateFiles(plan);
   for (size_t i = 0; i < count; ++i) {

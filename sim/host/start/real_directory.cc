@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/base/check.h"
+#include "sim/base/owned_directory.h"
 
 namespace gyre {
 namespace {
@@ -26,8 +27,7 @@ constexpr mode_t kSharedByAll = 01777;
 void RemoveContents(const std::string& directory) {
   std::error_code ignored;
   for (fs::directory_iterator at(directory, ignored), end; !ignored && at != end; at.increment(ignored)) {
-    std::error_code error;
-    fs::remove_all(at->path(), error);
+    RemoveTree(at->path());
   }
 }
 
@@ -66,8 +66,7 @@ absl::StatusOr<std::string> RealDirectories::For(uint32_t index, Files files) {
     if (absl::Status taken = Take(); !taken.ok()) return taken;
   }
   const std::string directory = absl::StrFormat("%s/%03d", Place(), index);
-  std::error_code error;
-  if (files == Files::kEmpty) fs::remove_all(directory, error);
+  if (files == Files::kEmpty) RemoveTree(directory);
   if (mkdir(directory.c_str(), 0755) != 0 && errno != EEXIST) return CannotMake(Place(), errno);
   return directory;
 }

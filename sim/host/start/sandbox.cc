@@ -80,7 +80,7 @@ constexpr struct {
     {CLONE_NEWPID, "no pid namespace: process ids are made up, and a node sees the machine's processes in /proc"},
     {CLONE_NEWNS,
      "no mount namespace: a node's directory is a real one below /tmp/gyre-node, at another path while another gyre "
-     "runs, all else in /tmp is shared, and nodes may write wherever the caller may"},
+     "runs, and all else in /tmp is shared"},
     {CLONE_NEWNET, "no network namespace: nodes reach the machine's network"},
     {CLONE_NEWIPC, "no IPC namespace: nodes share the machine's System V IPC and message queues"},
     {CLONE_NEWUTS, "no host name namespace: nodes see the machine's host name"},
@@ -137,9 +137,6 @@ std::string LossText(const StubPlan& plan, const SetupReport& report) {
   const char* error = strerror(report.error);
   auto path = [&] { return plan.mounts.through[report.entry].path; };
   switch (report.step) {
-    case SetupStep::kReadOnlyTree:
-      return absl::StrCat("the file system could not be made read-only (mount_setattr: ", error,
-                          "): a node that writes outside of its private directories changes real files");
     case SetupStep::kKeptFiles:
       return absl::StrCat("its files could not be kept for its next start (move_mount: ", error, ")");
     case SetupStep::kMountThrough:
@@ -426,13 +423,12 @@ StubPlan PlanStub(const SandboxConfig& config) {
 }
 
 // Arguments and environment of the program. `strings` holds what the plan points to.
-void SetArguments(const Program& program, const std::string& directory, std::vector<std::string>& strings,
-                  StubPlan& plan) {
+void SetArguments(const Program& program, std::vector<std::string>& strings, StubPlan& plan) {
   strings = program.interpreter;
   strings.push_back(program.bin);
-  for (const std::string& arg : program.args) strings.push_back(Relocated(arg, directory));
+  strings.insert(strings.end(), program.args.begin(), program.args.end());
   const size_t arguments = strings.size();
-  for (const auto& [name, value] : program.env) strings.push_back(absl::StrCat(name, "=", Relocated(value, directory)));
+  for (const auto& [name, value] : program.env) strings.push_back(absl::StrCat(name, "=", value));
   plan.bin = strings[0].c_str();
   plan.argv.clear();
   plan.envp.clear();
@@ -513,19 +509,19 @@ absl::StatusOr<SpawnedNode> Spawn(const SandboxConfig& config) {
   for (unsigned long namespaces : attempts) {
     if (config.network) namespaces &= ~static_cast<unsigned long>(CLONE_NEWNET);
     SetNamespaces(config, plan, namespaces);
-    plan.node_directory = kNodeDirectory;
-    if (!plan.mount_namespace && config.real_directory) {
-      absl::StatusOr<std::string> real = config.real_directory();
-      if (!real.ok()) return real.status();
-      plan.node_directory = *std::move(real);
+    absl::StatusOr<RealPlace> place = RealPlace{kNodeDirectory, kNodeDirectory, config.program};
+    if (config.container.has_value()) {
+      place->working_directory = "/";
+    } else if (plan.mount_namespace) {
+      if (config.command.has_value()) place->working_directory = config.command->directory;
+      if (!plan.mounts.view.empty()) place->working_directory = config.project.directory;
+    } else if (config.make_real_place) {
+      place = config.make_real_place(config.program);
+      if (!place.ok()) return place.status();
     }
-    plan.working_directory = config.command.has_value() ? config.command->directory : plan.node_directory;
-    if (plan.mount_namespace && !plan.mounts.view.empty()) plan.working_directory = config.project.directory;
-    if (config.container.has_value()) plan.working_directory = "/";
-    const Relocation none;
-    const Relocation& unseen = plan.mount_namespace ? none : config.relocation;  // these paths cannot be shown
-    plan.working_directory = unseen.ToReal(plan.working_directory);
-    SetArguments(unseen.ToReal(config.program), plan.node_directory, strings, plan);
+    plan.node_directory = place->directory;
+    plan.working_directory = place->working_directory;
+    SetArguments(place->program, strings, plan);
     bool refused = false;
     node = Birth(config, plan).Run(namespaces, refused);
     if (node.ok()) node->directory = plan.node_directory;

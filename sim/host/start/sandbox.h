@@ -28,6 +28,13 @@ namespace gyre {
 // The working directory, HOME and TMPDIR of every node: private, empty and writable. Where mounts are denied it stands
 // for another one in arguments and environment.
 
+// Where a node runs if mounts are denied.
+struct RealPlace {
+  std::string directory = kNodeDirectory;  // stands in for kNodeDirectory
+  std::string working_directory = {};
+  Program program = {};  // with paths of this machine
+};
+
 struct SandboxConfig {
   Program program;
   NodeLimits limits;
@@ -43,8 +50,8 @@ struct SandboxConfig {
   bool network = false;            // the caller's network instead of one of its own
   std::optional<uint32_t> address;  // of its eth0
   std::string host_name = "gyre";  // cut off where it is too long for one
-  // Makes the directory that stands in for kNodeDirectory where mounts are denied. Without it that itself is made.
-  std::function<absl::StatusOr<std::string>()> real_directory;
+  // Prepares the node's files where mounts are denied. Without it, the program runs in kNodeDirectory itself.
+  std::function<absl::StatusOr<RealPlace>(const Program&)> make_real_place;
   // What become descriptors 0, 1 and 2. Borrowed; any numbers, they may be equal.
   int stdin_read = -1;
   int stdout_write = -1;

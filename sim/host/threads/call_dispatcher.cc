@@ -13,6 +13,7 @@
 #include "sim/host/calls/handled_calls.h"
 #include "sim/host/calls/memory.h"
 #include "sim/host/calls/signal.h"
+#include "sim/host/calls/write_guard.h"
 #include "sim/host/machine/drawn_machine.h"
 #include "sim/host/pauses/late_threads.h"
 #include "sim/host/threads/code_watch.h"
@@ -118,6 +119,16 @@ bool CallDispatcher::IsOnlyTraced(Thread& thread, const CallRow* row) {
   return true;
 }
 
+// Returns true if the write guard rejects the call, or if the call stopped only for the guard.
+bool CallDispatcher::EndsAtGuard(Call& call) {
+  if (node_.guard == nullptr || !MayChangeFile(call.nr)) return false;
+  if (const int error = node_.guard->Check(call); error != 0) {
+    call.thread.regs.SkipCall(-error);
+    return true;
+  }
+  return node_.trace == nullptr && node_.code == nullptr && !IsWatched(call.nr, call.args, Filter());
+}
+
 // Counts a call. Returns true if the thread must yield before making it.
 bool CallDispatcher::HasMadeItsCalls() {
   const bool others_wait = !node_.run_queue.empty() || node_.probe_needed;
@@ -134,6 +145,8 @@ std::optional<Turn> CallDispatcher::OnCall(Thread& thread) {
   Call call = CallOf(node_, thread);
   const CallRow* row = FindCall(call.nr, call.args);
   ConsiderDetour(call);
+  only_closes_ = EndsAtGuard(call);
+  if (only_closes_) return std::nullopt;
   // The action of SIGTRAP matters only to line_stops.h, so this stop must have no effect either.
   const bool is_for_lines = call.nr == SYS_rt_sigaction && call.args[0] == SIGTRAP;
   only_closes_ = row != nullptr && (row->stops_for == StopsFor::kCopies || is_for_lines) && !SeesAll();

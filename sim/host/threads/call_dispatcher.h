@@ -45,6 +45,7 @@ class CallDispatcher {
 
  private:
   bool EndWait(Thread& thread);
+  bool EndsAtGuard(Call& call);
   bool IsOnlyTraced(Thread& thread, const CallRow* row);
   bool HasMadeItsCalls();
   std::optional<Turn> DelayOrHandle(Call& call, const CallRow& row);

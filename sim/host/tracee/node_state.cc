@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include "sim/host/tracee/copy_paths.h"
 #include "sim/host/tracee/deadlines.h"
 #include "sim/host/tracee/place.h"
 
@@ -46,7 +47,8 @@ void NodeState::FindLeak(const char* kind, const char* what, Json::Object about,
 }
 
 std::string NodeState::MachinePathOf(const std::string& path) const {
-  return spec->container.has_value() ? MountedFileAt(*spec->container, path) : config->relocation.ToReal(path);
+  if (spec->container.has_value()) return MountedFileAt(*spec->container, path);
+  return config->relocation.ToReal(WithOriginalPaths(path));
 }
 
 ReportedFindings::Answer ReportedFindings::Add(const NodeFinding& finding) {

@@ -298,6 +298,7 @@ class NodeNetwork;
 class PauseWatch;
 class PythonLines;
 class RunnerStart;
+class WriteGuard;
 
 // The parts of NodeState, by owner. A new field does not compile until it is named where snapshots rebind its
 // part (snapshot/rebind.cc).
@@ -345,6 +346,7 @@ struct NodeFiles {
   std::set<std::string> watched_paths;  // with inotify, at some time
   RenameCookies cookies;
   Disk* disk = nullptr;          // where faults strike its files; nullptr: nowhere
+  std::shared_ptr<WriteGuard> guard;  // nullptr: mounts protect the machine's files
 };
 
 struct NodeThreads {

@@ -258,6 +258,11 @@ constexpr Sentence kSentences[] = {
      "The line was not sent. End each message with a newline, and flush stdout."},
     {"raw-socket", Lead::kNode,
      "tried to create a raw socket and got EPERM: raw packets contain random numbers from the kernel"},
+    {"read-only-file", Lead::kNode,
+     "could not change {path}: without namespaces, your real files are read-only. Allow namespaces (see gyre doctor)"},
+    {"read-only-project", Lead::kNode,
+     "could not change {path}: without namespaces, your real files are read-only. Add --files . to give each node a "
+     "copy"},
     {"real-file-times", Lead::kNode, "read file timestamps that gyre could not virtualize: {error}"},
     {"refused-call", Lead::kNode, "called {call} and got EPERM: this system call would escape the node's sandbox"},
     {"revealing-file", Lead::kNode, "opened {path}, which exposes the state of the host machine"},

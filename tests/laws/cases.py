@@ -155,6 +155,8 @@ DIMENSIONS = {
     "name": Dimension(often("app", "my shop", "café-店", "shop (copy)", "job@2")),
     "git": Dimension(often("root", "above", "none")),
     "cwd": Dimension(often("root", "subdirectory", "symlink"), allows_cwd),
+    # "also-denied": the program deletes a file of the project, and some commands are repeated without namespaces.
+    "namespaces": Dimension({"allowed": 2, "also-denied": 1}, lambda case, value: value == "allowed" or not case.is_a("compose")),
     "output": Dimension(any_of("pipe", "terminal")),
     "shell": Dimension(often("", "export XDG_CACHE_HOME=$HOME/cache; unset HOME", "export LC_ALL=C TZ=Asia/Tokyo",
                              "umask 077", "umask 002", "export CI=true")),

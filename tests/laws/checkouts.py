@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import fnmatch
 import os
 import shutil
 import subprocess
@@ -28,10 +29,13 @@ services:
 TEST_CONTAINER = "  tests: {image: 'busybox:1', command: sleep 99999, volumes: ['./app/check:/app/check']}\n"
 FILES = {
     ".gitignore": "/app/ids\n/app/check\n/load\n/images.tar\n",
+    "app/data/dev.db": "A week of work\n",
     "app/notes.md": "Notes\n",
     "tests/README.md": "Tests\n",
     "faults.jsonl": '{"at": "0.7s", "f": "kill", "nodes": ["n0"], "for": "0.1s"}\n',
 }
+# The names of the files and directories that the commands ask gyre to write.
+OUTPUTS = ("store", "build", "test results", "seeds", "seeds.db*", "*.pack", "junit.xml", "lcov.info")
 
 
 def run_tool(cwd: Path, *command: str) -> None:
@@ -105,7 +109,8 @@ class Checkout:
     def compile(self, bug: str) -> None:
         linking = ["-static"] if self.case.is_a("compose") else []
         run_tool(self.project / "app", "cc", "-g", "-pthread", f'-DBUG="{bug}"', f'-DHABIT="{self.case["habit"]}"',
-                 *linking, "flaky.c" if self.case.is_a("run") else "ids.c", "-o", "ids")
+                 f'-DCLEARS_DATA={int(self.case["namespaces"] != "allowed")}', *linking,
+                 "flaky.c" if self.case.is_a("run") else "ids.c", "-o", "ids")
 
     def plant(self, bug: str) -> None:
         if self.case.interpreter.module:
@@ -116,6 +121,17 @@ class Checkout:
     @property
     def file_with_bug(self) -> Path:
         return self.project / (self.case.interpreter.module or "app/ids")
+
+    def state(self) -> dict[Path, tuple[int, ...]]:
+        """The user's files. Any change to a file moves its ctime. That of a directory also moves with gyre's outputs."""
+        files: dict[Path, tuple[int, ...]] = {}
+        for directory, directories, names in os.walk(self.top):
+            for entries in (directories, names):
+                entries[:] = [name for name in entries if not any(fnmatch.fnmatch(name, each) for each in (".git", *OUTPUTS))]
+                for name in entries:
+                    status = Path(directory, name).lstat()
+                    files[Path(directory, name)] = (status.st_mode, status.st_ino, 0 if entries is directories else status.st_ctime_ns)
+        return files
 
     def clone(self, top: Path) -> Checkout:
         """A colleague's checkout, with the same stored runs but with other modification times and inodes."""

@@ -82,7 +82,7 @@ class Editor:
             time.sleep(POLL_INTERVAL_S)
 
 
-def search(user: User, seeds: int, meanwhile: Meanwhile = lambda process: None) -> tuple[Done, object]:
+def search(user: User, seeds: int, meanwhile: Meanwhile | None = None) -> tuple[Done, object]:
     """Returns the command, and the part of its result that must repeat."""
     options = f"--json --jobs 1 --seeds 1-{seeds} {user.arguments}"
     if user.case.is_a("run"):

@@ -24,6 +24,10 @@ PATH = "/usr/bin:/bin:/usr/local/bin"
 TIMEOUT_S = 300
 CLONE_NEWNS, CLONE_NEWUSER = 0x20000, 0x10000000
 MS_BIND, MS_REC, MS_PRIVATE = 0x1000, 0x4000, 0x40000
+# Begins a command that cannot make namespaces, as on Ubuntu 24.04. Its servers stay off the machine's network.
+WITHOUT_NAMESPACES = shlex.join([
+    "unshare", "--user", "--net", "--map-user=1000", "--map-group=1000", "--keep-caps", "sh", "-c",
+    'echo 0 >/proc/sys/user/max_user_namespaces && exec setpriv --ambient-caps=-all --inh-caps=-all "$@"', "-"])
 # Colors, and progress lines that were overwritten.
 TERMINAL_CODES = re.compile(r"\x1b\[[0-9;?]*[a-zA-Z]|(?m:^.*\r)")
 
@@ -92,7 +96,7 @@ class Shell:
             **{name: value for name, value in os.environ.items() if name.startswith("GYRE_PROBES")},
         }
 
-    def run(self, line: str, cwd: Path, meanwhile: Meanwhile = lambda process: None) -> Done:
+    def run(self, line: str, cwd: Path, meanwhile: Meanwhile | None = None) -> Done:
         script = "\n".join([f"cd {shlex.quote(str(cwd))} || exit 99", *self.profile, line])
         reader, writer = pty.openpty() if self.is_terminal else os.pipe()
         data = b""

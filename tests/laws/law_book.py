@@ -57,6 +57,12 @@ def secret_is_not_printed(done: Done) -> bool:
 
 
 @law
+def project_is_unchanged(changed: list[str]) -> bool:
+    """The real project is unchanged after any command, with and without namespaces."""
+    return not changed
+
+
+@law
 def secret_is_not_stored(files_with_secret: list[str]) -> bool:
     """No file that gyre writes contains the value of a secret."""
     return not files_with_secret

@@ -18,7 +18,7 @@ import editor
 import law_book
 import report_checks
 from checkouts import Checkout, restoring
-from environments import Done, Json
+from environments import WITHOUT_NAMESPACES, Done, Json
 from users import VERDICTS, User, Violated, printed_commands, verb_of, with_options
 
 Step = Callable[[User], None]
@@ -299,6 +299,19 @@ def against(user: User) -> None:
 
 
 @step
+def without_namespaces(user: User) -> None:
+    """Such runs are leaky, so only the laws of every command apply."""
+    only_if(user.case["namespaces"] == "also-denied")
+    only_if(user.shell.run(f"{WITHOUT_NAMESPACES} true", user.checkout.cwd).status == 0)
+    verb, run = "run" if user.case.is_a("run") else "sweep", quote(user.found["store"])
+    statuses = (*VERDICTS, 254) if user.case.is_a("serve", "services") else VERDICTS  # servers start, but have no network
+    user.expect(f"{WITHOUT_NAMESPACES} gyre replay --nearby 0 {run}", *statuses, 3)
+    if fails(user.found):
+        user.run(f"{WITHOUT_NAMESPACES} gyre shrink --jobs 1 --time-budget 0.05 {user.store_option} {run}")
+    user.expect(f"{WITHOUT_NAMESPACES} gyre {verb} --seeds 1-2 {user.arguments}", *statuses, 3)
+
+
+@step
 def edit(user: User) -> None:
     only_if(user.case["edit"] != "none")
     editor.edit_during_search(user)
@@ -327,6 +340,6 @@ def take_all(user: User) -> None:
         return
     user.shell.profile.append(user.case["later-shell"])
     keeping = [] if user.case["keep"] == "run" else user.case["keep"].split("+")
-    for name in (*keeping, "replay", *user.case.values["steps"], "edit", "look-for-secret"):
+    for name in (*keeping, "replay", *user.case.values["steps"], "edit", "without-namespaces", "look-for-secret"):
         with contextlib.suppress(Violated):
             take(user, name)

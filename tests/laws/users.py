@@ -93,6 +93,9 @@ class User:
         self.checkouts.append(self.checkout.clone(self.scratch / f"home/code/clone-{len(self.checkouts)}"))
         return self.checkouts[-1]
 
+    def files(self) -> dict[Path, tuple[int, ...]]:
+        return {path: state for checkout in self.checkouts for path, state in checkout.state().items()}
+
     def check(self, law: law_book.Law, *facts: object, show: str = "") -> bool:
         """A violation is reported with `show`, or with the output of the last command."""
         self.exercised.add(law.__name__)
@@ -113,10 +116,14 @@ class User:
         if not self.check(law, *facts):
             raise Violated
 
-    def run(self, line: str, cwd: Path | None = None, meanwhile: Meanwhile = lambda process: None) -> Done:
-        """Runs a command, and checks the laws that hold for every command."""
+    def run(self, line: str, cwd: Path | None = None, meanwhile: Meanwhile | None = None) -> Done:
+        """Runs a command, and checks the laws that hold for every command. `meanwhile` may edit the project."""
+        before = self.files()
         done = self.shell.run(line, cwd or self.checkout.cwd, meanwhile)
         self.history.append(done)
+        if not meanwhile:
+            changed = sorted({str(path) for path, _ in before.items() ^ self.files().items()})
+            self.check(law_book.project_is_unchanged, changed, show="\n".join(changed))
         for law in law_book.ALWAYS:
             self.check(law, done)
         if any(done.cwd == checkout.cwd for checkout in self.checkouts):

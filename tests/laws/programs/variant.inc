@@ -37,7 +37,17 @@ static void follow_habit(void) {
     }
 }
 
+// Starts afresh, by a relative and by an absolute path. A read-only directory is not an error.
+static void clear_data(void) {
+    char program[2048] = "", path[4096];
+    if (readlink("/proc/self/exe", program, sizeof program - 1) < 0) err(9, "cannot find the program");
+    snprintf(path, sizeof path, "%s/data/dev.db", dirname(program));
+    unlink("app/data/dev.db");
+    unlink(path);
+}
+
 static void start_up(void) {
+    if (CLEARS_DATA) clear_data();
     follow_habit();
     prctl(PR_SET_NAME, "ids-started");  // editor.py waits for this name
 }

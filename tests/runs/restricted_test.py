@@ -156,6 +156,21 @@ class Restricted(runs.RunsTestCase):
                               cwd=self.scratch, capture_output=True, text=True, check=False)
         self.assertEqual((done.returncode, self.read("test.log")), (0, "one\n"), done.stdout + done.stderr)
 
+    def test_a_pass_says_that_it_may_have_missed_races(self):
+        self.assertIn("miss many races", " ".join(self.without(CONTAINER, 0, ["run", "--seeds", "1-2", "true"]).out.split()))
+
+    def test_traffic_for_a_node_does_not_reach_a_real_host(self):
+        """In a private network, a real server has the address of the first node."""
+        self.gyre("new", "python", "workload", ".", status=0)
+        self.without(CONTAINER, 0, ["run", "--seed", "1", "true"])  # writes the wrapper `gyre`
+        script = "ip link set lo up && ip address add 10.0.0.1/24 dev lo && echo ready && ./gyre test --seed 1 --time-limit 1"
+        done = subprocess.run(["unshare", "--user", "--map-root-user", "--net", "sh", "-c", script], cwd=self.scratch,
+                              env={**os.environ, "PATH": "/usr/bin:/bin:/usr/sbin:/sbin"}, capture_output=True, text=True, check=False)
+        if not done.stdout.startswith("ready"):
+            self.skipTest(f"this user cannot set up a network namespace: {done.stderr}")
+        self.assertEqual(done.returncode, 254, done.stdout + done.stderr)
+        self.assertIn("tap device", done.stderr)
+
     def test_ptrace(self):
         done = self.without(PTRACE, 254)
         self.assertEqual(done.err, Message("starting-cannot-trace-node"))

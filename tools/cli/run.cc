@@ -301,7 +301,9 @@ class CommandRuns {
     if (passed == 0 && ignored > 0) console_.Print("No seed passed outright, but the runner ran the whole suite.\n");
     if (docker_.has_value()) console_.Print(DockerTotals(config_, *docker_));
     if (!Interrupted()) console_.Print(AdviceAfterPass(config_, suite_.seeds(), is_out_of_time_));
-    if (leaky != nullptr) PrintLeak(*leaky);
+    if (leaky == nullptr) return ExitStatus::kValid;
+    PrintLeak(*leaky);
+    console_.Print("Warning: gyre cannot choose lines to pause at in a leaky run, so these seeds miss many races.\n");
     return ExitStatus::kValid;
   }
 

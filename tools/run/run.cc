@@ -344,14 +344,14 @@ RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const R
 }
 
 // A failure is not the program's if the program ran into a feature that this machine lacks.
-absl::Status CheckMachine(const RunResult& result) {
+absl::Status CheckMachine(const SimulationResult& simulation) {
   // The finding, and the entry of `gyre doctor`.
   constexpr std::pair<const char*, std::string_view> kLacks[] = {{"no-ids", "subordinate ids"},
                                                                  {"no-network", "tap device"}};
-  for (const RunFinding& finding : result.simulation.findings) {
+  for (const RunFinding& finding : simulation.findings) {
     const Json* what = finding.facts.Find("what");
     for (const auto& [lack, feature] : kLacks) {
-      if (result.valid == Validity::kValid || what == nullptr || !(*what == Json(lack))) continue;
+      if (what == nullptr || !(*what == Json(lack))) continue;
       for (const Capability& each : ProbeCapabilities()) {
         if (each.name != feature || each.available) continue;
         return absl::FailedPreconditionError(
@@ -366,13 +366,17 @@ absl::Status CheckMachine(const RunResult& result) {
 absl::Status AddVerdict(const RunConfig& config, ProgramRun* program, const TestsOfCommand& tests, RunResult* result) {
   absl::StatusOr<Verdict> verdict =
       program == nullptr ? JudgeHistory(config, result->simulation.history) : program->Check(&result->simulation);
-  if (!verdict.ok()) return verdict.status();
+  if (!verdict.ok()) {
+    absl::Status status = CheckMachine(result->simulation);
+    status.Update(verdict.status());
+    return status;
+  }
   CheckResult(config, *std::move(verdict), result);
   result->command_output = tests.output;
   result->failed_tests = FailedTestsOf(tests.results, config.program, TestDirectoryOf(config));
   if (result->valid != Validity::kInvalid)
     result->failed_tests = {.hides_skips = tests.list.hides_skips, .tolerated = tests.list.tolerated};
-  return CheckMachine(*result);
+  return result->valid == Validity::kValid ? absl::OkStatus() : CheckMachine(result->simulation);
 }
 
 absl::Status CheckLoad(const RunConfig& config, bool has_workload) {

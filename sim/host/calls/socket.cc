@@ -77,7 +77,8 @@ Reach ReachOfAddress(const NodeState& node, uint32_t ip) {
   if (ip >> 24 == 127 || ip == INADDR_ANY) return Reach::kNode;
   if (node.config->nodes.empty()) return Reach::kNetwork;
   // The kernel of a node without a network says that the address is unreachable.
-  if (ip == AddressOfNode(node.index) || IsIsolated(node)) return Reach::kNode;
+  if (IsIsolated(node)) return Reach::kNode;
+  if (ip == AddressOfNode(node.index)) return node.network_failed ? Reach::kPeers : Reach::kNode;
   if (NodeAt(ip) == node.index) return Reach::kNetwork;  // its own earlier address
   if (node.config->AttachmentOf(NodeAt(ip)) == Attachment::kNone) return Reach::kNetwork;
   const bool to_all = ip == SubnetOfNodes().broadcast() || ip == INADDR_BROADCAST || IN_MULTICAST(ip);
@@ -168,6 +169,8 @@ std::optional<Outcome> RefuseOutside(Call& call, const char* deed, const NamedAd
   const Reach reach = ReachOf(call, address, &text);
   if (reach == Reach::kPeers && call.node.network_failed) {
     call.node.Find("network", "no-network", {{"deed", deed}, {"address", text}});
+    // Without a network namespace, the kernel would send it to a real host that has the same address.
+    if (call.nr != SYS_bind) return Return(-ENETUNREACH);
   }
   if (reach == Reach::kNode || reach == Reach::kPeers) return std::nullopt;
   // Libraries look for services of the machine (nscd, a log, a bus) at every start and do without.

@@ -124,6 +124,12 @@ class BareSweep(runs.RunsTestCase):
         self.assertEqual((done.json()["known"], done.json()["seed_file"]), (["seeds/a.json"], None))
         self.assertNotIn("Only known failures", done.out)
 
+    def test_the_advice_after_a_fix_keeps_the_typed_options(self):
+        self.project(FORGETFUL)
+        self.gyre("sweep", "--rate", 7, status=1)
+        self.project(CORRECT)
+        self.assertIn("gyre sweep default --rate 7\n", self.gyre("replay", "seeds", "--nearby", 1, status=0).out)
+
     def test_standard_faults_fit_the_nodes(self):
         self.project(CORRECT)
         for count, partition in (3, "partition,"), (1, ""):

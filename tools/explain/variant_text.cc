@@ -19,8 +19,8 @@ std::string NameOf(const SavedFailure& saved) { return EscapeForTerminal(NameOf(
 // A sweep with the scenario's kinds of faults. The shrinker has cut the time limit, which leaves no room for them.
 std::string SweepFor(RunConfig config) {
   constexpr Duration kShortestRun = Seconds(20);
-  if (const FoundBy& by = config.found_by; !by.test.empty() && by.words.empty() && config.pack.empty()) {
-    return PrintedCommand(config, by.directory).AddGyre("sweep").Add({by.test}).Text();
+  if (const FoundBy& by = config.found_by; !by.test.empty() && config.pack.empty()) {
+    return PrintedCommand(config, by.directory).AddGyre("sweep").Add({by.test}).Add(by.words).Text();
   }
   for (const Fault& fault : config.faults) {
     const std::string name = NemesisOf(fault).name;

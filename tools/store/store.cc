@@ -144,7 +144,8 @@ absl::Status PointLatest(const std::string& store, const std::string& path) {
   if (rename(fresh.c_str(), link.c_str()) != 0) {
     const int why = errno;
     unlink(fresh.c_str());
-    return FileError("replace", link, why);
+    const absl::Status error = FileError("replace", link, why);
+    return {error.code(), Concat(error.message(), "; it is not the latest run, so remove it.")};
   }
   return absl::OkStatus();
 }

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""What gyre explains of failures that are known, in tests/golden/stories*.md: of each kept seed the sentence and the moments; of
-rare bugs, and of those of real servers, also what happened, message by message.
-With GYRE_UPDATE_GOLDEN=1 it writes these files; read the difference before committing it."""
+"""What gyre explains of failures that are known, in tests/golden/stories.md: of each kept seed the sentence and the moments; of
+rare bugs also what happened, message by message.
+With GYRE_UPDATE_GOLDEN=1 it writes that file; read the difference before committing it."""
 
+import json
 import os
 import platform
 import re
@@ -77,7 +78,15 @@ class Explain(runs.RunsTestCase):
         # With other versions of the servers, or of the Python that runs the adapters, a run may end in any way.
         if platform.freedesktop_os_release().get("VERSION_CODENAME") != "bookworm":
             self.skipTest("the stories of real servers need the packages of Debian 12")
-        self.compare(SERVERS, "stories-of-servers.md", lambda name: WHOLE)
+        # Times and clients also vary with the installed Python packages, so the whole text cannot be pinned.
+        for name in sorted(name for name in os.listdir(os.path.join(ROOT, SERVERS)) if name.endswith(".json")):
+            with self.subTest(name), open(os.path.join(ROOT, SERVERS, name), encoding="utf-8") as file:
+                seed = json.load(file)
+                story = self.explained(os.path.join(SERVERS, name), WHOLE)
+                self.assertRegex(story, r"\A# .*\b(c\d+|n\d)\b")
+                self.assertRegex(story, rf"(?m)^Workload {seed['config']['workload']}, .*: {seed['result']['anomaly']}\.$")
+                self.assertGreaterEqual(len(re.findall(r"(?m)^\d+\. \*\*", story)), 2, story)
+                self.assertIn("\n## What happened\n", story)
 
     @runs.long
     def test_a_report_is_whole(self):

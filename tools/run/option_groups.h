@@ -189,7 +189,7 @@ struct ProgramOptions : Program {
                           .help = "Node program: a path, or a name on PATH",
                           .is_safe = true,
                           .role = OptionRole::kProgram});
-    // What is typed is in run_options.h.
+    // The typed option is in run_options.h.
     DescribeOption(&env, {.name = "env", .form = ListForm::kRepeated, .typed = false});
   }
 };

@@ -65,6 +65,8 @@ class Languages(LivenessCase):
     @runs.languages
     def test_javascript(self):
         self.check("node.js", f"{STOPS}/node.js", ("dead", "loop"))
+        text = self.run_node(f"{STOPS}/node.js", "inlined", "--json", status=1).json()["text"]
+        self.assertRegex(text, "endless loop at " + marked_lines("node.js", "inlined"))
 
     @runs.languages
     def test_rust(self):

@@ -97,7 +97,10 @@ SourceLine SourceFinder::LineOf(const Thread& thread) {
   }
   if (!image.v8.has_value()) image.v8 = FindV8(image.pid);
   const auto is_own = [&](const std::string& file) { return own_.Has(file); };
-  if (image.v8.has_value()) return FirstOwnLine(own_, JavaScriptFrames(*image.v8, image.pid, registers, is_own));
+  if (image.v8.has_value()) {
+    return FirstOwnLine(own_,
+                        JavaScriptFrames(*image.v8, image.pid, registers, is_own, OptimizedLines::kFirstOfFunction));
+  }
   LeaveVdso(image.pid, &registers);
   for (const uint64_t address : image.native->Stack(registers)) {
     if (const SourceLine& line = LineAt(image, address); !line.file.empty()) return line;
@@ -123,7 +126,7 @@ std::vector<SourceLine> SourceFinder::ScriptLinesOf(Image& image, const Thread& 
   if (image.python.has_value()) return PythonFrames(*image.python, thread);
   if (!image.v8.has_value() && image.frames_at.empty()) image.v8 = FindV8(image.pid);
   if (!image.v8.has_value()) return {};
-  return JavaScriptFrames(*image.v8, image.pid, registers, [](auto&) { return true; });
+  return JavaScriptFrames(*image.v8, image.pid, registers, [](auto&) { return true; }, OptimizedLines::kExact);
 }
 
 std::vector<CodeFrame> SourceFinder::Frames(const Thread& thread, bool is_crash) {

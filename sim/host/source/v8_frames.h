@@ -25,10 +25,12 @@ bool HasV8(const ElfImage& image);
 std::optional<V8Constants> FindV8(pid_t pid);
 // Whether gyre can read a frame of the stack, including the frames of Node's own modules.
 bool HasJavaScriptFrame(const V8Constants& v8, pid_t pid, const Registers& registers);
+// The exact line of optimized code costs a search for the start of that code, in each frame.
+enum class OptimizedLines : uint8_t { kFirstOfFunction, kExact };
 // The innermost first, without Node's own modules. Empty if the layout of this version is not known.
 // Each line costs a read of its whole script, so `is_wanted` selects the files.
 using FileFilter = absl::FunctionRef<bool(const std::string& file)>;
 std::vector<SourceLine> JavaScriptFrames(const V8Constants& v8, pid_t pid, const Registers& registers,
-                                         FileFilter is_wanted);
+                                         FileFilter is_wanted, OptimizedLines optimized);
 
 }  // namespace gyre

@@ -7,7 +7,7 @@ const readline = require('readline');
 const flaw = process.argv[2];
 const served = [];
 
-function position(id) { // the loop line, once V8 has optimized the function
+function position(id) {
   let at = 0;
   while (served[at] !== id) { // the loop line
     if (flaw !== 'loop' || served.length !== 5) at++; // the loop line
@@ -15,10 +15,20 @@ function position(id) { // the loop line, once V8 has optimized the function
   return at;
 }
 
+function awaitTurn(turn) {
+  while (!turn.done); // the inlined line
+}
+
+// Makes V8 compile awaitTurn into its caller before the loop becomes endless.
+function takeTurns() {
+  for (let i = 0; i <= 200000; i++) awaitTurn({done: i < 200000});
+}
+
 function handle(request) {
   if (request.type === 'init') return {type: 'init_ok'};
   served.push(request.msg_id);
   if (flaw === 'dead' && served.length === 5) console.error(request.trace.id); // the dead line
+  if (flaw === 'inlined' && served.length === 5) takeTurns();
   return {type: 'echo_ok', echo: request.echo, position: position(request.msg_id)};
 }
 

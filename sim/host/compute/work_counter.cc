@@ -97,14 +97,17 @@ void FindCountedFunctions(pid_t pid, const Mapping& code, bool counts_allocation
   } else if (const std::optional<GoLines> go = GoLinesOf(elf.get())) {
     go->VisitRuntimeFunctions(is_counted, add);
   } else {
-    // HotSpot does not export its functions.
-    image->VisitSymbols(FileNameOf(code) == "libjvm.so" ? SHT_SYMTAB : SHT_DYNSYM, [&](const ElfImage::Symbol& symbol) {
+    const size_t before = found->size();
+    const auto add_tier_up = [&](const ElfImage::Symbol& symbol) {
       const auto has = [&](std::string_view part) { return symbol.name.find(part) != std::string_view::npos; };
       // A name with a dot is a part of a function, such as its cold blocks.
       if (symbol.type == STT_FUNC && std::ranges::any_of(kTierUpNames, has) && !has(".")) {
         add(symbol.address, symbol.address + symbol.size, kTierUpWeight);
       }
-    });
+    };
+    image->VisitSymbols(SHT_DYNSYM, add_tier_up);
+    // HotSpot and Node.js 24 do not export these functions.
+    if (found->size() == before) image->VisitSymbols(SHT_SYMTAB, add_tier_up);
   }
 }
 

@@ -27,12 +27,12 @@ namespace {
 
 using Frames = std::vector<CodeFrame>;
 
-// Parts of the names of the functions in which a thread waits for a lock: glibc and musl, Rust's library, parking_lot,
-// Abseil and Go.
+// Parts of the names of the functions in which a thread waits for a lock: glibc, Rust's library, parking_lot and Go.
+// Abseil is absent, because it waits for a condition in the same function.
 constexpr std::string_view kLockFunctions[] = {"pthread_mutex_lock", "pthread_rwlock_rdlock", "pthread_rwlock_wrlock",
                                                "lock_contended",     "read_contended",        "write_contended",
                                                "lock_slow",          "lock_exclusive_slow",   "lock_shared_slow",
-                                               "Mutex::LockSlow",    "SemacquireMutex",       "SemacquireRWMutex"};
+                                               "SemacquireMutex",    "SemacquireRWMutex"};
 
 bool IsUsersFrame(const CodeFrame& frame) { return frame.owner == CodeFrame::Owner::kUser; }
 

@@ -214,7 +214,7 @@ std::optional<Stall> FindIgnoredConnections(const NodeExamination& examined) {
   const uint64_t unaccepted = examined.inspection.unaccepted;
   if (!IgnoresConnections(examined)) return std::nullopt;
   Json facts = FactsOfInput(unaccepted > 0 ? "stopped-accepting" : "stopped-responding", examined, {});
-  facts.Set("connections", unaccepted > 0 ? unaccepted : examined.abandoned);
+  facts.Set("connections", unaccepted > 0 ? unaccepted : examined.abandoned + examined.cut_off);
   return Stall{std::move(facts), Stall::Weight::kHint, examined.time};
 }
 
@@ -233,7 +233,14 @@ bool HasLongTimer(const NodeExamination& examined) {
 }
 
 bool IgnoresConnections(const NodeExamination& examined) {
-  return examined.inspection.unaccepted > 0 || examined.abandoned >= kMinAbandoned;
+  if (examined.inspection.unaccepted > 0 || examined.abandoned >= kMinAbandoned) return true;
+  // A keepalive probe to a client that has left causes a reset. The handlers then show whether they have returned.
+  const ThreadList handlers = ThreadsInUsersCode(examined);
+  return examined.abandoned + examined.cut_off >= kMinAbandoned &&
+         std::ranges::any_of(handlers, [&](const InspectedThread* one) {
+           const auto is_alike = [&](const InspectedThread* other) { return HaveSameStack(*one, *other); };
+           return std::cmp_greater_equal(std::ranges::count_if(handlers, is_alike), kMinAbandoned);
+         });
 }
 
 bool ComesBefore(const Stall& a, const Stall& b) { return std::tie(a.weight, a.since) < std::tie(b.weight, b.since); }

@@ -23,6 +23,7 @@ struct NodeExamination {
   uint64_t unread_lines = 0;  // of stdin
   Instant last_read;
   uint64_t abandoned = 0;  // requests that clients have given up since its last response
+  uint64_t cut_off = 0;    // more of those, to which it may have responded after a reset
 };
 
 struct Stall {

@@ -70,8 +70,7 @@ void TrafficWatch::OnArrival(const Packet& packet, Instant now) {
   if (packet.connection.initiator != packet.src) return;
   if (packet.kind == Packet::Kind::kAck || HasData(packet)) node.ignores_request = true;
   if (packet.kind == Packet::Kind::kFin && node.ignores_request) ++node.abandoned;
-  // A late response on such a connection is not sent.
-  if (packet.kind == Packet::Kind::kReset) node.abandoned = 0;
+  if (packet.kind == Packet::Kind::kReset) node.cut_off += std::exchange(node.abandoned, 0);
 }
 
 void TrafficWatch::OnSend(uint32_t src, uint32_t dest, std::string_view type, Instant now) {
@@ -87,7 +86,7 @@ void TrafficWatch::OnSend(const Packet& packet, Instant now) {
   const bool is_response = HasData(packet) || packet.kind == Packet::Kind::kFin || packet.kind == Packet::Kind::kReset;
   if (is_response && packet.connection.initiator == packet.dest) {
     node.ignores_request = false;
-    node.abandoned = 0;
+    node.abandoned = node.cut_off = 0;
     node.last_response = now;
   }
   const auto link = packet.kind == Packet::Kind::kSyn ? reconnects_.find({packet.src, packet.dest}) : reconnects_.end();

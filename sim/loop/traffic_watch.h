@@ -61,6 +61,8 @@ class TrafficWatch {
   bool IgnoresRequest(uint32_t node) const { return nodes_[node].ignores_request; }
   // How many connections its clients have closed since then.
   uint64_t AbandonedAt(uint32_t node) const { return nodes_[node].abandoned; }
+  // The abandoned requests that a reset has followed, and that AbandonedAt omits. A late response would be invisible.
+  uint64_t CutOffAt(uint32_t node) const { return nodes_[node].cut_off; }
   void OnStart(uint32_t node) { nodes_[node] = {nodes_[node].is_watched}; }
   Instant LastResponseOf(uint32_t node) const { return nodes_[node].last_response; }
 
@@ -76,6 +78,7 @@ class TrafficWatch {
     bool has_sent = false;  // in that step
     bool ignores_request = false;
     uint64_t abandoned = 0;
+    uint64_t cut_off = 0;
     Instant last_response = {};
   };
   struct Sampled {

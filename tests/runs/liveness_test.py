@@ -132,6 +132,35 @@ class Causes(LivenessCase):
         self.gyre("replay", "--bisect", "--nearby", 2, "bug.json", status=0)
 
 
+class Servers(LivenessCase):
+    # Like Go's servers, it probes silent connections. Each handler after the first sleeps for as long as the argument says.
+    SERVER = """#!/usr/bin/python3 -BS
+import socket, sys, threading, time
+def handle(link, delay):
+    link.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    link.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 5)
+    time.sleep(delay)
+    link.close()
+server, delay = socket.create_server(("", 7000)), 0
+while True:
+    threading.Thread(target=handle, args=(server.accept()[0], delay)).start()
+    delay = int(sys.argv[1])
+"""
+    TOLERANT_TEST = """#!/usr/bin/python3 -BS
+import select, socket
+for _ in range(5):
+    with socket.create_connection(("n0", 7000)) as link:
+        link.send(b"?")
+        select.select([link], [], [], 0.5)
+"""
+
+    def test_a_keepalive_probe_does_not_hide_handlers_that_hang(self):
+        self.write("server.py", self.SERVER, 0o755)
+        self.write("test.py", self.TOLERANT_TEST, 0o755)
+        for delay, status in (3600, 2), (20, 0):
+            self.gyre("test", "--serve", f"./server.py {delay}", "--client", "./test.py", "--seed", 1, status=status)
+
+
 class Warnings(LivenessCase):
     def warnings(self, flaw, *options):
         printed = self.run_node(FLAWS, flaw, *options, status=0).out

@@ -9,6 +9,7 @@
 #include "sim/base/digest.h"
 #include "sim/base/plain_words.h"
 #include "sim/faults/active_faults.h"
+#include "sim/faults/crash_point.h"
 #include "sim/faults/fault_names.h"
 
 namespace gyre {
@@ -137,7 +138,8 @@ void OutageWatch::OnNewLink(uint32_t src, uint32_t dest, Instant now) {
 
 // The time that a failover takes does not count.
 void OutageWatch::CountFailover(const Attempt& attempt) {
-  if (active_outages_.size() != 1) return;
+  // A node keeps running until its crash point.
+  if (active_outages_.size() != 1 || CrashPointOf(active_outages_[0]) > 0) return;
   const std::string_view name = NemesisOf(active_outages_[0]).name;
   const bool is_silent =
       name == nemesis_name::kPause || name == nemesis_name::kPartition || name == nemesis_name::kPower;

@@ -9,6 +9,7 @@
 #include "checkers/commands.h"
 #include "checkers/serial/trial.h"
 #include "sim/base/concat.h"
+#include "sim/faults/long_outage.h"
 #include "tools/run/containers.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
@@ -54,15 +55,25 @@ std::vector<CommandSeen> OperationsSeen(const RunConfig& config, const History& 
 }
 
 // A test command counts under its own name, and succeeds if it exits with 0.
+// Operations are meant to fail during such an outage.
+bool IsInLongOutage(Instant time, const SimulationResult& simulation) {
+  const std::vector<Duration>& changes = simulation.pace_changes;
+  const auto next = std::ranges::upper_bound(changes, time - simulation.main_start);
+  if ((next - changes.begin()) % 2 == 0) return false;
+  return (next == changes.end() ? simulation.end - simulation.main_start : *next) - next[-1] > kLongestOrdinaryHold;
+}
+
 std::vector<OutcomesSeen> OutcomesOf(const RunConfig& config, const SimulationResult& simulation) {
   const bool has_commands = config.workload == kCommandsWorkload;
   std::map<std::string, OutcomesSeen> seen;
+  std::map<std::string_view, uint64_t> expected;
   for (const Op& op : simulation.history.ops()) {
     if (op.process == kNemesis || op.type == OpType::kInvoke || op.recovery || IsTrialMarker(op.f.text())) continue;
     const std::optional<CommandRun> run = has_commands ? ParseCommandRun(op) : std::nullopt;
     OutcomesSeen& outcomes = seen[std::string(run.has_value() ? run->command : op.f.text())];
     const bool is_ok = op.type == OpType::kOk && (!run.has_value() || run->status == 0);
     ++(is_ok ? outcomes.ok : op.type == OpType::kInfo ? outcomes.unknown : outcomes.failed);
+    if (!is_ok && IsInLongOutage(op.time, simulation)) ++expected[op.f.text()];
   }
   std::vector<OutcomesSeen> all;
   for (auto& [name, outcomes] : seen) {
@@ -70,6 +81,7 @@ std::vector<OutcomesSeen> OutcomesOf(const RunConfig& config, const SimulationRe
     outcomes.is_excused = outcomes.ok == 0 && !has_commands && IsExcusedByFaults(simulation, name);
     const auto tally = has_commands ? simulation.tallies.end() : simulation.tallies.find(name);
     if (tally != simulation.tallies.end()) outcomes.unserved = tally->second.completed - tally->second.served;
+    outcomes.unserved -= std::min(outcomes.unserved, expected[name]);
     all.push_back(std::move(outcomes));
   }
   return all;

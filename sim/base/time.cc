@@ -1,6 +1,9 @@
 #include "sim/base/time.h"
 
+#include <utility>
+
 #include "absl/strings/str_format.h"
+#include "absl/strings/strip.h"
 
 namespace gyre {
 
@@ -11,6 +14,18 @@ std::string FormatSeconds(int64_t ns) {
   while (text[keep - 1] == '0' && text[keep - 4] != '.') --keep;
   text.resize(keep);
   return text + "s";
+}
+
+std::string RoughTime(Duration time) {
+  constexpr std::pair<const char*, double> kUnits[] = {
+      {"years", 365.25 * 86400}, {"days", 86400}, {"h", 3600}, {"min", 60}, {"s", 1}};
+  const double seconds = static_cast<double>(time.ns()) / 1e9;
+  for (const auto& [name, length] : kUnits) {
+    if (seconds < (length == 1 ? 1 : 2 * length)) continue;
+    const std::string number = absl::StrFormat("%.*f", seconds < 10 * length ? 1 : 0, seconds / length);
+    return absl::StrFormat("%s %s", absl::StripSuffix(number, ".0"), name);
+  }
+  return absl::StrFormat("%.0f ms", seconds * 1000);
 }
 
 }  // namespace gyre

@@ -57,5 +57,7 @@ template <typename Tag>
 std::string ToString(BasicInstant<Tag> t) {
   return FormatSeconds(t.ns());
 }
+// "35 s", "4.5 min", "2 h", "3 days": rounded, for prose.
+std::string RoughTime(Duration time);
 
 }  // namespace gyre

@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/long_outage.h"
@@ -62,18 +60,6 @@ std::string CommandWithAllFaults(const RunConfig& config) {
 }
 
 }  // namespace
-
-std::string RoughTime(Duration time) {
-  constexpr std::pair<const char*, double> kUnits[] = {
-      {"years", 365.25 * 86400}, {"days", 86400}, {"h", 3600}, {"min", 60}, {"s", 1}};
-  const double seconds = static_cast<double>(time.ns()) / 1e9;
-  for (const auto& [name, length] : kUnits) {
-    if (seconds < (length == 1 ? 1 : 2 * length)) continue;
-    const std::string number = absl::StrFormat("%.*f", seconds < 10 * length ? 1 : 0, seconds / length);
-    return Concat(ToStd(absl::StripSuffix(number, ".0")), " ", name);
-  }
-  return absl::StrFormat("%.0f ms", seconds * 1000);
-}
 
 bool IsLongWait(Duration wait) { return wait > kLongWait; }
 

@@ -13,9 +13,6 @@
 
 namespace gyre {
 
-// "35 s", "4.5 min", "2 h", "3 days": rounded, for prose.
-std::string RoughTime(Duration time);
-
 // Whether a workload program gets a new client after each unknown outcome, which hides a client that stays stuck.
 bool ReplacesClients(const RunConfig& config);
 // Empty for none.

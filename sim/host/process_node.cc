@@ -302,7 +302,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   node.awaits_lock = false;
   AllocateIfShort(node, 0);
   AllowPreemption(node);
-  if (node.network != nullptr) node.network->SendProbes(start);
+  if (node.network != nullptr) node.network->RunTimers(start);
   bool cut_off = RunUntilQuiescent(node, watchdog_, start_delays_);
   // What its sockets have sent is taken now, which may make room for who sends more.
   while (node.network != nullptr && node.network->Collect() && !cut_off && !node.death.has_value()) {
@@ -324,7 +324,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   result.output_at = LocalInstant(busy_until_);
   int64_t next = cut_off ? node.now() : NextWake(node);
   if (!cut_off) next = std::min(next, NextLookAtYielders(node));
-  if (node.network != nullptr) next = std::min(next, node.network->NextProbe());
+  if (node.network != nullptr) next = std::min(next, node.network->NextTimer());
   next = std::min(next, NextLookAtSharedFiles(node));
   if (spec_.command.has_value() && spec_.command->time_limit.has_value()) next = LimitCommand(next);
   if (next != kNever) result.wake_at = LocalInstant(std::max(next, busy_until_));

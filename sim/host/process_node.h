@@ -60,6 +60,7 @@ class ProcessNode : public Node, public Machine {
   bool HasChildProcess() const override;
   void SignalProcess(ProcessFault fault) override { process_faults_.push_back(std::move(fault)); }
   bool Replace(Successor successor) override;
+  void DelayLookups(Duration time) override;
   void AnswerFaultRequest(std::string error) override;
   std::vector<Packet> ResetsOfPeers() const override;
   Inspection Inspect(bool is_last) override;

@@ -178,6 +178,8 @@ void ProcessNode::ApplyProcessFault(const ProcessFault& fault) {
   StopProcess(node, *process, SIGSTOP);
 }
 
+void ProcessNode::DelayLookups(Duration time) { SetLookupTime(index_, time); }
+
 void ProcessNode::AnswerFaultRequest(std::string error) {
   if (state_ == nullptr || state_->fault_responses.size() == state_->fault_request_count) return;
   state_->fault_responses.push_back(std::move(error));

@@ -20,7 +20,6 @@
 
 #include "sim/init/children.h"
 #include "sim/init/fault_command.h"
-#include "sim/init/names.h"
 #include "sim/init/orders.h"
 #include "sim/init/random_key.h"
 #include "sim/init/runtime.h"
@@ -85,8 +84,7 @@ void AnswerNo(const Request& request, const std::string& text) {
 
 class Supervisor {
  public:
-  explicit Supervisor(Orders orders)
-      : orders_(std::move(orders)), names_(OpenNameServer()), stop_faults_(OpenStopFaults()) {}
+  explicit Supervisor(Orders orders) : orders_(std::move(orders)), stop_faults_(OpenStopFaults()) {}
 
   [[noreturn]] void Run();
 
@@ -118,7 +116,6 @@ class Supervisor {
   int64_t NextTime() const;
 
   const Orders orders_;
-  const int names_;
   const int stop_faults_;
   std::vector<int> wishes_;  // sockets of commands that wait until faults have stopped
   std::string node_;         // its name
@@ -174,7 +171,7 @@ void Supervisor::Run() {
   action.sa_handler = [](int) {};  // it only ends the wait below
   sigaction(SIGCHLD, &action, nullptr);
   while (true) {
-    std::vector<pollfd> polled = {{0, POLLIN, 0}, {names_, POLLIN, 0}, {stop_faults_, POLLIN, 0}};
+    std::vector<pollfd> polled = {{0, POLLIN, 0}, {stop_faults_, POLLIN, 0}};
     const size_t first_test = polled.size();
     for (const Test& test : tests_) polled.push_back({test.command.output(), POLLIN, 0});
     polled.push_back({checks_.empty() ? -1 : checks_.back().output(), POLLIN, 0});
@@ -192,8 +189,7 @@ void Supervisor::Run() {
       if (polled[first_test + i].revents != 0) tests_[i].command.Read();
     }
     if (polled.back().revents != 0) checks_.back().Read();
-    if (polled[1].revents != 0) AnswerNames(names_);
-    if (polled[2].revents != 0) TakeWish();
+    if (polled[1].revents != 0) TakeWish();
     if (polled[0].revents != 0) ReadRequests();
     Reap();
   }

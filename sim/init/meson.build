@@ -8,7 +8,7 @@ endforeach
 
 # The first program of every container, which the host carries along. It depends on nothing, so that it is small and runs
 # in any image.
-container_init = executable('gyre-init', 'children.cc', 'fault_command.cc', 'file_copy.cc', 'main.cc', 'names.cc', 'orders.cc',
+container_init = executable('gyre-init', 'children.cc', 'fault_command.cc', 'file_copy.cc', 'main.cc', 'orders.cc',
   'runtime.cc', 'stop_faults.cc',
   include_directories: root, override_options: separate_files + ['optimization=s'],
   cpp_args: ['-fno-exceptions', '-fno-rtti', '-ffunction-sections', '-fno-sanitize=all'],

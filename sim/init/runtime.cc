@@ -18,7 +18,6 @@
 
 #include "sim/init/children.h"
 #include "sim/init/file_copy.h"
-#include "sim/init/names.h"
 #include "sim/init/runtime_line.h"
 
 namespace gyre {
@@ -108,7 +107,6 @@ class Runtime {
   void Start(const Strings& words);
   void Reap();
 
-  const int names_ = OpenNameServer();
   std::string input_;
   std::vector<RuntimeProcess> processes_;
   FileReceiver receiver_;
@@ -126,7 +124,7 @@ void Runtime::Run() {
   action.sa_handler = [](int) {};  // only interrupts ppoll
   sigaction(SIGCHLD, &action, nullptr);
   while (true) {
-    std::vector<pollfd> polled = {{0, POLLIN, 0}, {names_, POLLIN, 0}};
+    std::vector<pollfd> polled = {{0, POLLIN, 0}};
     for (const RuntimeProcess& each : processes_) {
       polled.insert(polled.end(), {{each.outputs[0], POLLIN, 0},
                                    {each.outputs[1], POLLIN, 0},
@@ -137,11 +135,10 @@ void Runtime::Run() {
       continue;
     }
     for (size_t i = 0; i < processes_.size(); ++i) {
-      const pollfd* const own = &polled[2 + 3 * i];
+      const pollfd* const own = &polled[1 + 3 * i];
       if (own[0].revents != 0 || own[1].revents != 0) ForwardOutput(&processes_[i]);
       if (own[2].revents != 0) ForwardInput(&processes_[i]);
     }
-    if (polled[1].revents != 0) AnswerNames(names_);
     if (polled[0].revents != 0) ReadRequests();
     std::erase_if(processes_, [](const RuntimeProcess& each) {
       return each.pid == 0 && each.outputs[0] < 0 && each.outputs[1] < 0;

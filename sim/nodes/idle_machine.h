@@ -22,6 +22,7 @@ class IdleMachine final : public Machine {
   Duration Terminate() override { return Duration(); }
   void SignalProcess(ProcessFault) override {}
   bool Replace(Successor) override { return false; }
+  void DelayLookups(Duration) override {}
   void AnswerFaultRequest(std::string) override {}
   std::vector<Packet> ResetsOfPeers() const override { return {}; }
   Inspection Inspect(bool) override { return {}; }

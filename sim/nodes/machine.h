@@ -103,6 +103,8 @@ class Machine {
   virtual bool HasChildProcess() const { return true; }
   // Prepares the next incarnation. Returns false if that incarnation cannot differ in this way. REQUIRES: ended.
   virtual bool Replace(Successor successor) = 0;
+  // From now on, other nodes need this time to resolve the node's name. 0 restores the usual time.
+  virtual void DelayLookups(Duration time) = 0;
   // Responds to the oldest unanswered fault request. An empty text means success.
   virtual void AnswerFaultRequest(std::string error) = 0;
   // For each open TCP connection, a reset as the peer would send it.

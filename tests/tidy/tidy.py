@@ -26,7 +26,7 @@ HOST_VALUES = ["sim/host/source/line_report.h"] + [f"sim/host/tracee/{name}.h" f
     "brief_pauses", "code_event", "logged_call", "machine_properties", "pause_points", "relocation", "thread_event")]
 SIM = LAYERS + ["sim", "sim/host", "sim/host/debug", "sim/services"] + HOST_VALUES
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/serial", "checkers/transactions"]
-NODE = ["sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/nodes", "sim/voidstar",
+NODE = ["sim/init/fault_command.h", "sim/init/random_key.h", "sim/nodes", "sim/voidstar",
         "sim/test_output/report_options.h"]
 # The rooms of the host, each of which may include those before it.
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "compute", "pauses", "machine",

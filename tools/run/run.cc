@@ -106,6 +106,7 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.starts_differ = config.start_gap > Duration();
   host.step_wall_limit = config.step_wall_limit;
   host.allow_network = config.allow_network;
+  host.has_name_server = HasRealServers(config);
   host.addresses_change = ChangesAddresses(config);
   host.disk_use = DiskUseOf(config);
   host.disk_model = config.disk == "ordered" ? DiskModel::kOrdered

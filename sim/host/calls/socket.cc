@@ -25,6 +25,7 @@
 #include "sim/host/calls/keepalive.h"
 #include "sim/host/calls/shared_ports.h"
 #include "sim/host/calls/transfer.h"
+#include "sim/host/files/name_files.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/network/lost_connection.h"
 #include "sim/host/network/node_network.h"
@@ -197,6 +198,11 @@ std::optional<sockaddr_storage> RedirectPublished(Call& call, int fd, const Name
   }
   if (!ReachPublished(call.node, BorrowDescriptor(call.thread, fd).get(), &address)) return std::nullopt;
   return address;
+}
+
+void OpenNameServerIfAsked(NodeState& node, const NamedAddress& to) {
+  if (!to.is_valid || node.network == nullptr || !IsNameServer(to.bytes) || !HasNameServer(node)) return;
+  node.network->name_server.Open(node.stub, [&node] { return DnsZoneOf(node); });
 }
 
 constexpr uint16_t kPortCount = kLastPort - kFirstPort + 1;
@@ -387,6 +393,7 @@ std::optional<Outcome> PrepareSend(Call& call, int fd) {
   for (const NamedAddress& to : destinations) {
     if (const auto refused = RefuseOutside(call, "send to", to)) return refused;
     RedirectPublished(call, fd, to);
+    OpenNameServerIfAsked(call.node, to);
   }
   if (SharesDatagramPort(call.node)) RefreshPortGroups(call.node);
   if (MayBeNamed(call, destinations.empty() ? NamedAddress() : destinations[0])) NameIfUnnamed(call, {call.thread, fd});
@@ -455,6 +462,7 @@ Outcome OnConnect(Call& call) {
   const bool is_inside = reach == Reach::kNode || (reach == Reach::kPeers && !call.node.network_failed);
   if (const auto refused = is_inside ? std::nullopt : RefuseOutside(call, "connect to", to)) return *refused;
   const int fd = static_cast<int>(call.args[0]);
+  OpenNameServerIfAsked(call.node, to);
   const std::optional<sockaddr_storage> redirected = RedirectPublished(call, fd, to);
   if (reach == Reach::kNode) RefreshPortGroups(call.node);
   const SeenFile socket(call.thread, fd);

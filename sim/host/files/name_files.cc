@@ -14,7 +14,6 @@
 #include "sim/base/file.h"
 #include "sim/base/open_in_root.h"
 #include "sim/host/tracee/node_addresses.h"
-#include "sim/init/zone_file.h"
 
 namespace gyre {
 namespace {
@@ -56,40 +55,50 @@ std::string LinesOf(const NodeState& viewer, uint32_t index, const HostNames& na
   return absl::StrCat(AddressText(address), line, has_six ? SixText(address) + line : "");
 }
 
+enum class HostList : uint8_t { kOwnName, kHostsFile, kDns };
+
+// Some resolvers, such as Netty's, read /etc/hosts only once. They would keep an address that has changed.
+bool IsListed(const NodeState& viewer, uint32_t index, HostList list) {
+  if (list == HostList::kDns || index == viewer.index || !HasNameServer(viewer)) return true;
+  if (list == HostList::kOwnName) return false;
+  const bool is_tested = viewer.spec->container.has_value() || IsServer(*viewer.spec);
+  return !(is_tested && viewer.config->addresses_change) && LookupTimeOf(index) == Duration();
+}
+
 // Docker's file has no other containers, so scripts take its last line for the container's own. That stays true, and
 // no earlier line has the container's host name.
-std::string HostsOfContainer(const NodeState& node, const ContainerNetwork& network, bool lists_others) {
+std::string HostsOfContainer(const NodeState& node, const ContainerNetwork& network, HostList list) {
   std::string hosts = "fe00::\tip6-localnet\nff00::\tip6-mcastprefix\nff02::1\tip6-allnodes\nff02::2\tip6-allrouters\n";
   HostNames own = OwnNames(node, network);
   if (node.config->known_hosts) {
     const KnownHosts known = node.config->known_hosts(node.index);
-    return lists_others ? known.in_dns : hosts + known.in_file + LinesOf(node, node.index, own);
+    return list == HostList::kDns ? known.in_dns : hosts + known.in_file + LinesOf(node, node.index, own);
   }
   for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
-    if (lists_others && index != node.index) hosts += LinesOf(node, index, NamesOf(*node.config, index, own));
+    if (index == node.index || !IsListed(node, index, list)) continue;
+    hosts += LinesOf(node, index, NamesOf(*node.config, index, own));
   }
   const HostNames others = NamesOf(*node.config, node.index, own);
   own.insert(own.end(), others.begin(), others.end());
   return hosts + LinesOf(node, node.index, own);
 }
 
-std::string Hosts(const NodeState& node, bool lists_others) {
-  std::string hosts = "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n";
+constexpr char kLocalHosts[] = "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n";
+
+std::string Hosts(const NodeState& node, HostList list) {
+  std::string hosts = kLocalHosts;
   if (const auto& container = node.spec->container) {
-    return hosts + HostsOfContainer(node, container->network, lists_others);
+    return hosts + HostsOfContainer(node, container->network, list);
   }
   // As with Docker, a test does not resolve the names of the containers that it has created.
   for (uint32_t index = 0; index < (node.config->known_hosts ? 1 : node.config->nodes.size()); ++index) {
-    hosts += LinesOf(node, index, NamesOf(*node.config, index, {}));
+    if (IsListed(node, index, list)) hosts += LinesOf(node, index, NamesOf(*node.config, index, {}));
   }
   return hosts;
 }
 
-// Some resolvers, such as Netty's, read /etc/hosts only once. They would keep an address that has changed.
-bool UsesDns(const NodeState& node) { return node.spec->container.has_value() && node.config->addresses_change; }
-
 std::string NameServices(NodeState& node) {
-  return absl::StrCat("passwd: files\ngroup: files\nhosts: files", UsesDns(node) ? " dns\n" : "\n");
+  return absl::StrCat("passwd: files\ngroup: files\nhosts: files", HasNameServer(node) ? " dns\n" : "\n");
 }
 
 // Of a name's addresses those of IPv4 come first: many servers listen on no others. The rest is the C library's table,
@@ -101,19 +110,17 @@ std::string AddressOrder(NodeState&) {
 
 std::string HostName(NodeState& node) { return HostNameOf(node) + "\n"; }
 
-// In a container its first program answers (sim/init), where Docker does.
 std::string NameServers(NodeState& node) {
-  return node.spec->container.has_value() ? "nameserver 127.0.0.11\noptions ndots:0\n" : "";
+  return HasNameServer(node) ? "nameserver 127.0.0.11\noptions ndots:0\n" : "";
 }
 
 constexpr struct {
   const char* path;
   std::string (*content)(NodeState&);
 } kNameFiles[] = {
-    {kZoneFile, [](NodeState& node) { return Hosts(node, /*lists_others=*/true); }},
     {"/etc/gai.conf", AddressOrder},
     {"/etc/hostname", HostName},
-    {"/etc/hosts", [](NodeState& node) { return Hosts(node, !UsesDns(node)); }},
+    {"/etc/hosts", [](NodeState& node) { return Hosts(node, HostList::kHostsFile); }},
     {"/etc/nsswitch.conf", NameServices},
     {"/etc/resolv.conf", NameServers},
 };
@@ -147,7 +154,7 @@ std::string EditedContent(const NodeState& node, const std::string& path) {
   return ReadFile(absl::StrCat("/proc/self/fd/", file.get())).value_or("");
 }
 
-// Without DNS, /etc/hosts must still list the other containers. A name in the edited file wins, as it does over DNS.
+// /etc/hosts still lists the other containers. A name in the edited file wins, as it does over DNS.
 std::string WithOtherHosts(const NodeState& node, const std::string& edited) {
   HostNames taken;
   for (const absl::string_view line : absl::StrSplit(edited, '\n')) {
@@ -156,12 +163,17 @@ std::string WithOtherHosts(const NodeState& node, const std::string& edited) {
   }
   std::string hosts;
   for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
+    if (index == node.index || !IsListed(node, index, HostList::kHostsFile)) continue;
     hosts += LinesOf(node, index, NamesOf(*node.config, index, taken));
   }
   return hosts + edited;
 }
 
 }  // namespace
+
+bool HasNameServer(const NodeState& node) { return node.spec->container.has_value() || node.config->has_name_server; }
+
+std::string DnsZoneOf(const NodeState& node) { return Hosts(node, HostList::kDns); }
 
 std::optional<struct stat> StatusOfResolverFile(NodeState& node, const std::string& path) {
   constexpr time_t kLongAgo = 1'000'000'000;
@@ -182,7 +194,8 @@ bool PrepareToEditNameFile(NodeState& node, const std::string& path) {
   if (!IsEditable(node, path)) return false;
   std::string content;
   if (!EditedContent(node, path).empty() || !NameFile(node, path, &content)) return true;
-  if (path == "/etc/hosts") content = Hosts(node, /*lists_others=*/false);
+  if (path == "/etc/hosts")
+    content = kLocalHosts + HostsOfContainer(node, node.spec->container->network, HostList::kOwnName);
   const ScopedFd file(OpenInRoot(node.root.get(), path.c_str(), O_RDWR | O_CLOEXEC));  // O_WRONLY blocks on a FIFO
   if (write(file.get(), content.data(), content.size()) < 0) {
     // The file is read-only, or the disk is full. The container's own call then fails too.
@@ -198,7 +211,7 @@ bool NameFile(NodeState& node, const std::string& path, std::string* content) {
   if (node.config->nodes.empty() || node.config->allow_network) return false;
   if (node.spec->container.has_value() && path == "/etc/gai.conf") return false;  // the image's own, as in Docker
   if (const std::string edited = EditedContent(node, path); !edited.empty()) {
-    *content = path == "/etc/hosts" && !UsesDns(node) ? WithOtherHosts(node, edited) : edited;
+    *content = path == "/etc/hosts" && !node.config->known_hosts ? WithOtherHosts(node, edited) : edited;
     return true;
   }
   for (const auto& file : kNameFiles) {

@@ -12,6 +12,10 @@ namespace gyre {
 // What is in such a file for the node; false if the path names none.
 bool NameFile(NodeState& node, const std::string& path, std::string* content);
 
+bool HasNameServer(const NodeState& node);
+// The names that the node's name server knows now, in the format of /etc/hosts.
+std::string DnsZoneOf(const NodeState& node);
+
 // The C library parses nsswitch.conf and resolv.conf again for each lookup, unless stat agrees with its last fstat.
 // This is the status for both calls, without a device. Returns nullopt for another file, and for an edited one.
 std::optional<struct stat> StatusOfResolverFile(NodeState& node, const std::string& path);

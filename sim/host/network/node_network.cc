@@ -70,6 +70,7 @@ bool NodeNetwork::Collect() {
   longest_ = 0;
   has_given_ = false;
   for (const std::string& packet : relay.Collect(AddressOfNode(node_))) OnDatagram(packet, Route::kRelayed);
+  name_server.ReadQueries(now_);
   ProbeWindows();
   may_have_frames_ = true;  // even without a turn, a command of `replay --live` may have sent some
   Settle();
@@ -84,9 +85,10 @@ void NodeNetwork::SetKeepalive(const ConnectionEnds& ends, const Keepalive& keep
   }
 }
 
-void NodeNetwork::SendProbes(int64_t now) {
+void NodeNetwork::RunTimers(int64_t now) {
   now_ = std::max(now_, now);
-  if (NextProbe() > now) return;
+  if (NextTimer() > now) return;
+  name_server.SendResponses(now);
   for (const auto& [ends, keepalive] : keepalives_) {
     const auto found = far_ends_.find(ends);
     if (found == far_ends_.end() || !IsSilent(found->second, keepalive, now)) continue;
@@ -94,8 +96,8 @@ void NodeNetwork::SendProbes(int64_t now) {
   }
 }
 
-int64_t NodeNetwork::NextProbe() const {
-  int64_t next = kNever;
+int64_t NodeNetwork::NextTimer() const {
+  int64_t next = name_server.next_response();
   for (const auto& [ends, keepalive] : keepalives_) {
     const auto found = far_ends_.find(ends);
     if (found == far_ends_.end() || !IsSilent(found->second, keepalive, kNever)) continue;

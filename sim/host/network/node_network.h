@@ -22,6 +22,7 @@
 #include "sim/base/time.h"
 #include "sim/history/packet.h"
 #include "sim/host/network/fragments.h"
+#include "sim/host/network/name_server.h"
 #include "sim/host/network/segment.h"
 #include "sim/host/network/udp_relay.h"
 #include "sim/host/tracee/host_config.h"
@@ -92,10 +93,11 @@ class NodeNetwork {
   // The address on localhost that a socket has connected to in place of a container's, by SO_COOKIE.
   std::map<uint64_t, sockaddr_storage> published_peers;
   UdpRelay relay;
-  // Asks the peers of silent connections for a sign of life, where it is time to. The next time is at NextProbe, kNever
-  // for none. Times are instants of the node's own clock, without what it runs ahead in a step.
-  void SendProbes(int64_t now);
-  int64_t NextProbe() const;
+  NameServer name_server;
+  // Sends the keepalive probes and DNS responses that are due. The next time is NextTimer, or kNever. Times are
+  // instants of the node's own clock, without what it runs ahead in a step.
+  void RunTimers(int64_t now);
+  int64_t NextTimer() const;
 
   // reattach.cc: the far ends outlive the node's kernel in a snapshot.
   // A connection on which the program has sent its FIN. The numbers are those of that FIN and of the peer's next byte.

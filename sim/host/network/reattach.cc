@@ -30,6 +30,7 @@ void NodeNetwork::Detach() {
   ReadFrames();  // a reset may be challenged
   far_ends_ = std::move(kept);
   tap_.Reset();
+  name_server.Detach();
 }
 
 absl::Status NodeNetwork::Attach(pid_t stub, const HostConfig& config) {
@@ -37,6 +38,7 @@ absl::Status NodeNetwork::Attach(pid_t stub, const HostConfig& config) {
   if (!tap.ok()) return tap.status();
   tap_ = *std::move(tap);
   may_have_frames_ = true;
+  name_server.Attach(stub);
   return absl::OkStatus();
 }
 

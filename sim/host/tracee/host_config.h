@@ -78,7 +78,8 @@ struct HostConfig {
   std::map<std::string, std::vector<std::string>> other_names;  // of these nodes
   std::vector<uint32_t> addresses;            // of these nodes, for SetNodeAddresses; empty: the usual ones
   std::vector<Attachment> attachments;        // of these nodes; empty: all have IPv4 and IPv6
-  bool addresses_change = false;              // containers then find each other only through DNS
+  bool has_name_server = false;               // for nodes that are not containers
+  bool addresses_change = false;              // servers then find each other only through DNS
   PublishedPorts published_tcp;
   PublishedPorts published_udp;
   std::function<KnownHosts(uint32_t node)> known_hosts;  // replaces the names of `nodes`; optional

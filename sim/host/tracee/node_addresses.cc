@@ -21,6 +21,7 @@ struct AddressBook {
   std::vector<uint32_t> left_slots;     // the oldest first
   std::map<uint32_t, uint32_t> slots;   // the current slot of each node that has moved
   std::map<uint32_t, NameScope> scopes;  // of the nodes whose scope has changed
+  std::map<uint32_t, Duration> lookup_times;  // of the nodes that have ever had one
   bool has_hidden_name = false;  // some scope has been kNone
 };
 
@@ -119,7 +120,18 @@ NameScope NameScopeOf(uint32_t index) {
   return found == Book().scopes.end() ? NameScope::kAll : found->second;
 }
 
-bool HaveNamesChanged(bool in_container) { return in_container ? !Book().scopes.empty() : Book().has_hidden_name; }
+void SetLookupTime(uint32_t index, Duration time) {
+  if (time != LookupTimeOf(index)) Book().lookup_times[index] = time;
+}
+
+Duration LookupTimeOf(uint32_t index) {
+  const auto found = Book().lookup_times.find(index);
+  return found == Book().lookup_times.end() ? Duration() : found->second;
+}
+
+bool HaveNamesChanged(bool in_container) {
+  return !Book().lookup_times.empty() || (in_container ? !Book().scopes.empty() : Book().has_hidden_name);
+}
 
 NodeSubnet SubnetOfNodes() {
   const std::vector<uint32_t>& own = Book().addresses;

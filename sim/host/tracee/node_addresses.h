@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/base/time.h"
+
 namespace gyre {
 
 inline constexpr uint32_t kMostAddresses = 254;
@@ -30,6 +32,9 @@ bool MoveNodeToUsedAddress(uint32_t index);
 enum class NameScope : uint8_t { kAll, kOutsideContainers, kNone };
 void SetNameScope(uint32_t index, NameScope scope);
 NameScope NameScopeOf(uint32_t index);
+// While the time is not 0, only DNS has the name of the node.
+void SetLookupTime(uint32_t index, Duration time);
+Duration LookupTimeOf(uint32_t index);
 // Whether any name has changed in this run, for containers or for other programs.
 bool HaveNamesChanged(bool in_container);
 

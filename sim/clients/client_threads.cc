@@ -130,6 +130,10 @@ void ClientThreads::Dispatch(Emit emit, Instant now) {
   CHECK(!thread.busy);
   generator_->Taken(context_, emit);
   cursor_ = (cursor_ + 1) % static_cast<uint32_t>(threads_.size());
+  if (!idle_faults_.empty() && !is_probing_ && !emit.is_required) {
+    not_before_ = now + Seconds(1);  // some generators have no gaps
+    return;
+  }
   // Each is worth recording, as it is what one removes: -1 is no operation's value.
   const bool invoked = is_probing_ || emit.is_required ||
                        decisions_->Choose(kOperationKind, KeyOf(emit), now, -1, [](Draw&) { return int64_t{1}; }) != 0;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,8 @@ class ClientThreads {
   void AllowSlowPeriods() { context_.may_slow_down = true; }
   // Begins or ends a slow period, in which the gaps between operations grow with the time since its beginning.
   void ChangePace(Instant now);
+  // The ids of the active faults that keep the clients idle. Meanwhile the operations of the generator are skipped.
+  std::set<std::string>& idle_faults() { return idle_faults_; }
   // Takes a StepClients event. True: the phase is over, its generator exhausted and every operation completed.
   bool Step(Instant now);
 
@@ -106,6 +109,7 @@ class ClientThreads {
   ServiceWatch watch_;
   bool is_probing_ = false;
   bool is_draining_ = false;
+  std::set<std::string> idle_faults_;
   std::optional<Instant> slow_since_;
   Duration slow_time_;   // of finished slow periods
   Instant not_before_;  // for the next operation of a slow period

@@ -8,6 +8,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/faults/active_faults.h"
+#include "sim/faults/some_nodes.h"
 #include "sim/history/message.h"
 
 namespace gyre {
@@ -144,6 +145,7 @@ std::vector<std::string> FaultsSince(const std::vector<Fault>& faults, Duration 
   for (const Nemesis& nemesis : Nemeses()) std::ranges::copy(active.Of(nemesis), std::back_inserter(suspects));
   std::set<std::string> names;
   for (const Fault& fault : suspects) {
+    if (IdlesClients(fault)) names.insert(Concat(NemesisOf(fault).name, " ", kClients));
     for (const std::string& node : TargetsOf(fault, nodes)) {
       names.insert(Concat(NemesisOf(fault).name, " ", node.substr(0, node.find_last_not_of("0123456789-_") + 1)));
     }

@@ -7,6 +7,7 @@
 #include "sim/base/probe.h"
 #include "sim/faults/aimed_faults.h"
 #include "sim/faults/fault_names.h"
+#include "sim/faults/outage_plan.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -31,7 +32,8 @@ void SetDelay(const char* field, Json value, Fault* lag) {
 
 Bursts::Bursts(uint64_t seed, EpisodeConfig config)
     : seed_(seed), config_(std::move(config)), draw_(seed, kBurstStream, 0) {
-  for (const Nemesis* kind : UsableKinds(config_)) (kind->is_of_network ? of_network_ : of_nodes_).push_back(kind);
+  for (const Nemesis* kind : RandomKindsOf(seed, config_))
+    (kind->is_of_network ? of_network_ : of_nodes_).push_back(kind);
   // Restarts cost much CPU time, and erase state that has diverged. So some runs have none.
   if (!of_network_.empty()) std::erase_if(of_nodes_, [&](const Nemesis*) { return OneIn(3); });
   typical_length_ = int64_t{16} << draw_.Below(3);

@@ -163,6 +163,7 @@ extern constinit const Nemesis kClockNemesis{
               .problem = ProblemWithClocks,
               .words = [](const Fault& fault) { return ClocksInWords(fault, RoundedText); }},
     .end = {.f = act_name::kResetClock, .example = R"({"at": 0, "f": "reset-clock"})", .apply = Reset},
+    .is_optional = true,
     .sets_level = [](const Fault&) { return true; },
 };
 

@@ -31,6 +31,8 @@ struct EpisodeConfig {
   Duration longest_outage;             // 0: outages must fit into the time limit
   bool has_bursts = false;             // selects bursts.h instead of episodes.h
   bool expects_operations = true;      // false if no operation may complete for a long time, as with one long test
+  bool has_real_servers = false;       // and not only JSON-lines nodes
+  bool can_idle_clients = false;       // gyre invokes all operations
   uint64_t seeds_per_random_seed = 4;  // the last of so many seeds does not follow the plan (outage_plan.h)
 };
 

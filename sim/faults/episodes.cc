@@ -34,7 +34,7 @@ Episodes::Episodes(uint64_t seed, EpisodeConfig config)
       spares_majority_(HasTarget(config_, kMinority)),
       warm_up_(uint64_t{1} << Draw(seed, "warm-up", 0).Below(kWarmUpOctaves)),
       draw_(seed, kEpisodeStream, 0),
-      usable_(UsableKinds(config_)),
+      usable_(RandomKindsOf(seed, config_)),
       until_(config_.time_limit / 3),
       may_outlast_(LongestOutageOf(config_) > kLongestOrdinaryHold),
       plan_(PlanOf(config_)),
@@ -59,6 +59,7 @@ FaultOrders Episodes::Look(const SystemView& view, Duration earliest) {
     const bool is_steady = state_ == State::kRecovering ? episodes_ == 0 && view.served > 0 : open_.empty();
     tour_.Observe(view, is_steady || state_ == State::kTouring);
   }
+  if (step_.has_value() && step_->inside.has_value() && view.now >= inside_at_) InjectInside(view);
   if (long_outage_.has_value()) {
     ContinueLongOutage(view);
   } else if (earliest >= TimeLimit()) {
@@ -100,7 +101,8 @@ void Episodes::AwaitService(const SystemView& view) {
   const bool serves = view.served_since.has_value() ? *view.served_since >= changed_ : !config_.expects_operations;
   const bool works = serves && std::all_of(view.nodes.begin(), view.nodes.end(), is_up);
   // Another fault could restart a service that is stuck, and hide it from the recovery check.
-  const bool may_be_stuck = config_.groups.size() > 1 && view.served_since.has_value();
+  const bool is_cluster = config_.groups.size() <= 1 && (!config_.has_real_servers || view.nodes.size() > 1);
+  const bool may_be_stuck = !is_cluster && view.served_since.has_value();
   if (!works && !pace_.is_slow()) longest_wait_ = std::max(longest_wait_, view.now - changed_);
   if (!works && (view.now < until_ || spares_majority_ || may_be_stuck)) return;
   // A fault can only damage state that exists, and only a later operation shows the damage.
@@ -237,8 +239,9 @@ void Episodes::Hold(const Fault& fault, const SystemView& view, const PlanEntry*
   } else if (is_long) {
     Enter(State::kLingering, changed_ + PlannedOutageOf(config_));
   } else if (entry != nullptr && !can_react) {
-    // Cuts wait for the attempts to reconnect.
-    Enter(State::kLingering, changed_ + (fault.details.Find("cuts") ? unit_ * 3 : Magnitude(unit_ / 8, unit_ * 2)));
+    // A reset also acts on the attempts to reconnect.
+    const bool is_reset = &nemesis == &NemesisOf(nemesis_name::kReset);
+    Enter(State::kLingering, changed_ + (is_reset ? needed + unit_ * 3 : Magnitude(unit_ / 8, unit_ * 2)));
   } else if (entry == nullptr && OneIn(6)) {
     Enter(State::kLingering, changed_ + std::max(needed, Magnitude(kLookEvery, unit_ / 4)));
   } else if (!can_react && acts_late && Draw(seed_, "outage", episodes_).Below(3) == 0) {

@@ -71,6 +71,7 @@ class Episodes final : public FaultScheduler {
   std::string NodeFor(const PlanEntry& entry, const SystemView& view);
   void InjectEntry(const PlanEntry& entry, const SystemView& view);
   void InjectPair(const SystemView& view);
+  void InjectInside(const SystemView& view);
   void ContinueTour(const SystemView& view);
   void PaceSteps(const SystemView& view);
 
@@ -119,6 +120,7 @@ class Episodes final : public FaultScheduler {
   std::optional<PlanStep> step_;  // of the current episode
   bool follows_plan_;             // until the first random episode
   Duration paced_from_;           // the last change that clients should observe at the full rate
+  Duration inside_at_;            // for PlanStep::inside
   CrashTour tour_;
   int crashes_left_ = 0;
   Duration tour_end_;

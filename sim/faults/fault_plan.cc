@@ -159,7 +159,8 @@ Duration EndOfBackoff(const std::vector<Fault>& faults, Duration healed) {
   Duration last;
   const auto add = [&](const std::vector<Fault>& ended, Duration at) {
     for (const Fault& begun : ended) {
-      if (begun.f != act_name::kSkewClock) last = std::max(last, at + BackoffAfter(at - begun.at));
+      if (begun.f == act_name::kSkewClock || IdlesClients(begun)) continue;
+      last = std::max(last, at + BackoffAfter(at - begun.at));
     }
   };
   ActiveFaults active;
@@ -177,7 +178,7 @@ Duration EndOfBackoff(const std::vector<Fault>& faults, Duration healed) {
 std::optional<Fault> WithoutNode(const std::string& node, Fault fault) {
   Remove(node, &fault.details);
   const bool begins = !fault.kind.empty();
-  if (begins && !HasAnybody(fault.details)) return std::nullopt;
+  if (begins && !HasAnybody(fault.details) && !IdlesClients(fault)) return std::nullopt;
   return fault;
 }
 

@@ -17,6 +17,7 @@
 #include "sim/base/json.h"
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
+#include "sim/net/connection_cuts.h"
 #include "sim/net/link_faults.h"
 #include "sim/nodes/machine.h"
 
@@ -88,12 +89,14 @@ class Cluster {
   virtual bool IsStoppedFor(uint32_t node, Successor successor) = 0;
   // Returns whether the node had a connection.
   virtual bool ResetConnections(uint32_t node) = 0;
-  // As in ConnectionCuts::Set.
-  virtual void CutNewConnections(uint32_t node, std::vector<int64_t> messages, int64_t later) = 0;
+  virtual void CutNewConnections(uint32_t node, CutPlan plan) = 0;
   // As in HangUps::Enable.
   virtual bool SetHangUps(uint32_t node, bool is_on, std::set<uint32_t> from) = 0;
   virtual bool Pause(uint32_t node) = 0;
   virtual bool Resume(uint32_t node) = 0;
+  // The clients invoke no operation until an act ends the fault with this act's id. Their programs keep running.
+  virtual void IdleClients() = 0;
+  virtual void EndIdleClients() = 0;
   virtual bool IsKilled(uint32_t node) = 0;
   // Whether the last message in which the node reported its role to c0 was that it leads.
   virtual bool Leads(uint32_t node) = 0;
@@ -152,6 +155,7 @@ struct Nemesis {
   // Whether a beginning sometimes follows an end so soon that nodes are still busy with it.
   bool strikes_again = false;
   bool is_standard = false;      // any correct system survives it without an operator
+  bool is_optional = false;      // a team may rule it out, so the plan has it last (tools/run/assumption.h)
   bool is_outage = false;        // other nodes or clients cannot reach its nodes
   bool restarts_nodes = false;
   bool is_of_network = false;    // it affects only links and connections, so it may name the test's own node

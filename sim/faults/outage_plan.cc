@@ -1,7 +1,9 @@
 #include "sim/faults/outage_plan.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include "sim/base/concat.h"
@@ -20,14 +22,25 @@ struct FaultForm {
   std::string_view way = {};
 };
 
+constexpr std::string_view kIdle = "idle";
+constexpr std::string_view kClosing = "and close";
+constexpr std::string_view kSlowDns = "with slow DNS";
+
+// The ways of a wrong clock. The last size exceeds most expiry times. Random episodes have the sizes in between.
+constexpr struct JumpSize {
+  std::string_view ahead, back;
+  Duration least, most;
+} kJumpSizes[] = {{"ahead by seconds", "back by seconds", Seconds(1), Seconds(60)},
+                  {"ahead by hours", "back by hours", Seconds(3600), Seconds(48 * 3600)},
+                  {"ahead", "back", kYear, kYear * 10}};
+
 // Forms with different symptoms come first. A kind that is not listed follows these, with one form.
 constexpr FaultForm kShortForms[] = {{"kill"},
                                      {"reset"},
                                      {"pause"},
                                      {"power"},
-                                     {"replace"},
-                                     {"clock", "ahead"},
                                      {"partition"},
+                                     {"reset", kClosing},
                                      {"child-process", "kill"},
                                      {"kill", kAtFileChanges},
                                      {"lag", "out-of"},
@@ -35,30 +48,53 @@ constexpr FaultForm kShortForms[] = {{"kill"},
                                      {"hang-up"},
                                      {"power", kAtFileChanges},
                                      {"lag", "into"},
-                                     {"clock", "back"},
+                                     {"reset", kSlowDns},
                                      {"partition", "into"},
                                      {"partition", "out-of"},
-                                     {"child-process", "stop"}};
+                                     {"child-process", "stop"},
+                                     {"replace"},
+                                     {"clock", kJumpSizes[0].ahead},
+                                     {"clock", kJumpSizes[0].back},
+                                     {"clock", kJumpSizes[1].ahead},
+                                     {"clock", kJumpSizes[1].back},
+                                     {"clock", kJumpSizes[2].ahead},
+                                     {"clock", kJumpSizes[2].back}};
 constexpr FaultForm kLongForms[] = {{"partition"},
                                     {"kill"},
+                                    {"pause", kIdle},
                                     {"reset"},
                                     {"pause"},
-                                    {"clock", "ahead"},
                                     {"kill", kAtFileChanges},
                                     {"lag"},
                                     {"power", kAtFileChanges},
                                     {"restart"},
-                                    {"power"}};
+                                    {"power"},
+                                    {"clock", kJumpSizes[2].ahead}};
+
+const JumpSize* FindJumpSize(std::string_view way) {
+  const auto* size =
+      std::ranges::find_if(kJumpSizes, [&](auto& each) { return way == each.ahead || way == each.back; });
+  return size == std::end(kJumpSizes) ? nullptr : size;
+}
+
+bool IsSmallerJump(std::string_view way) { return FindJumpSize(way) != nullptr && FindJumpSize(way)->least < kYear; }
+
+bool AppliesTo(const FaultForm& form, const EpisodeConfig& config) {
+  if (form.way == kAtFileChanges) return form.kind != nemesis_name::kKill || config.options.crash_at == "call";
+  if (form.way == kClosing || form.way == kSlowDns) return config.has_real_servers;
+  if (form.way == kIdle) {
+    return config.has_real_servers && config.can_idle_clients && PlannedOutageOf(config) > kLongestOrdinaryHold;
+  }
+  if (IsSmallerJump(form.way)) return FindJumpSize(form.way)->most < config.options.largest_jump.value_or(kYear);
+  return form.kind != nemesis_name::kPartition || form.way.empty() || config.options.partition_kinds.empty();
+}
 
 std::vector<FaultForm> FormsOf(bool is_long, const EpisodeConfig& config) {
   const std::vector<const Nemesis*> usable = UsableKinds(config);
   const auto has = [&](std::string_view kind) { return std::ranges::count(usable, &NemesisOf(kind)) > 0; };
   std::vector<FaultForm> forms;
   for (const FaultForm& form : is_long ? absl::MakeConstSpan(kLongForms) : absl::MakeConstSpan(kShortForms)) {
-    const bool is_tour = form.way == kAtFileChanges;
-    if (!has(form.kind)) continue;
-    if (is_tour && form.kind == nemesis_name::kKill && config.options.crash_at != "call") continue;
-    if (form.kind == nemesis_name::kPartition && !form.way.empty() && !config.options.partition_kinds.empty()) continue;
+    if (!has(form.kind) || !AppliesTo(form, config)) continue;
     // No other program waits for a single server, so only its own timers need a long time.
     const bool is_alone = config.dependents.size() == 1;
     if (is_long && is_alone && form.way.empty() && form.kind != nemesis_name::kPause) continue;
@@ -88,8 +124,9 @@ std::vector<PlanEntry> TargetsOfForm(const FaultForm& form, bool is_long, const 
                                       form.kind, form.way.empty() ? "" : " ", form.way, is_long ? " long" : "");
       return PlanEntry{name, &kind, form.way, is_long, group, aim, target};
     };
+    if (form.way == kIdle) return {{"clients idle long", &kind, form.way, is_long, group, Aim::kClients, ""}};
     first.push_back(group.size() == 1 ? entry(Aim::kNode, group[0]) : entry(Aim::kLeader, "leader"));
-    if (group.size() == 1 || HasTarget(config, kLeaders)) continue;
+    if (group.size() == 1 || HasTarget(config, kLeaders) || IsSmallerJump(form.way)) continue;
     // A replica that keeps running hides what the others have forgotten.
     if (kind.restarts_nodes && !is_long && form.way.empty() && !HasTarget(config, kMinority))
       others.push_back(entry(Aim::kAll, "cluster"));
@@ -99,11 +136,51 @@ std::vector<PlanEntry> TargetsOfForm(const FaultForm& form, bool is_long, const 
   return first;
 }
 
-// The number of earlier seeds that follow the plan, among those that `position` counts.
-std::optional<uint64_t> TurnAt(uint64_t position, const EpisodeConfig& config) {
-  if ((position + 1) % config.seeds_per_random_seed == 0) return std::nullopt;
-  return position - position / config.seeds_per_random_seed;
-}
+// A turn is a seed that follows the plan. Turns come in three stages:
+// 1. The short entries. These turns also try the long ones, which cost little in a system that rests while it is idle.
+// 2. The long entries at any cost. The short entries of one optional kind follow in the same run, so that their failure
+//    hides nothing.
+// 3. Pairs.
+struct PlanStages {
+  PlanStages(const std::vector<PlanEntry>& plan, const EpisodeConfig& config)
+      : can_extend(config.longest_outage > kLongestOrdinaryHold), seeds_per_random_seed(config.seeds_per_random_seed) {
+    const bool has_long = std::ranges::any_of(plan, &PlanEntry::is_long);
+    shorts_per_turn = can_extend ? 4 : has_long ? 1 : 2;
+    for (const PlanEntry& entry : plan) {
+      if (entry.is_long || !entry.kind->is_optional) {
+        (!entry.is_long ? shorts : entry.kind->is_optional ? optional_longs : longs).push_back(entry);
+        continue;
+      }
+      const bool joins = !optional_turns.empty() && optional_turns.back().size() < shorts_per_turn &&
+                         optional_turns.back()[0].entry.kind == entry.kind;
+      (joins ? optional_turns.back() : optional_turns.emplace_back()).push_back({entry});
+    }
+    second = (shorts.size() + shorts_per_turn - 1) / shorts_per_turn;
+    third = second + std::max(longs.size(), optional_turns.size()) + optional_longs.size();
+    // One seed with only random faults comes before this turn, and has the first start crash.
+    mixed = second + std::max<uint64_t>(optional_turns.size(), seeds_per_random_seed - 1);
+    // A job that starts at a round number begins with the cheap entries too, and gets new pairs.
+    constexpr uint64_t kSeedsPerRound = 1000;
+    period = kSeedsPerRound * (1 + third * 4 / kSeedsPerRound);
+  }
+
+  bool IsRandom(uint64_t seed) const { return ((seed - 1) % period + 1) % seeds_per_random_seed == 0; }
+  // The number of earlier turns in the seed's round.
+  uint64_t TurnOf(uint64_t seed) const { return (seed - 1) % period - (seed - 1) % period / seeds_per_random_seed; }
+
+  const bool can_extend;
+  const uint64_t seeds_per_random_seed;
+  uint64_t shorts_per_turn = 0;
+  std::vector<PlanEntry> shorts;
+  std::vector<PlanEntry> longs;
+  std::vector<std::vector<PlanStep>> optional_turns;
+  std::vector<PlanEntry> optional_longs;
+  // The first turns of the later stages, and the first that may have several optional kinds.
+  uint64_t second = 0;
+  uint64_t third = 0;
+  uint64_t mixed = 0;
+  uint64_t period = 0;  // in seeds
+};
 
 // Goes through all ordered pairs of `entries`. Both halves change with each number.
 PlanStep PairOf(uint64_t number, const std::vector<PlanEntry>& entries) {
@@ -112,14 +189,74 @@ PlanStep PairOf(uint64_t number, const std::vector<PlanEntry>& entries) {
   return {entries[first], entries[(2 * first + 1 + number / count) % count]};
 }
 
+std::vector<PlanStep> ShortStepsOf(uint64_t turn, const std::vector<PlanEntry>& shorts, uint64_t per_turn) {
+  std::vector<PlanStep> steps;
+  const uint64_t count = std::min<uint64_t>(shorts.size(), per_turn);
+  for (uint64_t i = 0; i < count; ++i) steps.push_back({shorts[(turn * count + i) % shorts.size()]});
+  return steps;
+}
+
+std::vector<PlanStep> StepsOfSecondStage(uint64_t turn, const PlanStages& stages) {
+  const uint64_t number = turn - stages.second;
+  const uint64_t left = stages.third - turn;
+  const auto at_any_cost = [](const PlanEntry& entry) { return PlanStep{.entry = entry, .may_end_early = false}; };
+  if (left <= stages.optional_longs.size())
+    return {at_any_cost(*(stages.optional_longs.end() - static_cast<ptrdiff_t>(left)))};
+  const bool is_optional = number < stages.optional_turns.size();
+  std::vector<PlanStep> steps =
+      is_optional ? stages.optional_turns[number] : ShortStepsOf(turn, stages.shorts, stages.shorts_per_turn);
+  if (number < stages.longs.size()) {
+    steps.insert(is_optional ? steps.begin() : steps.end(), at_any_cost(stages.longs[turn % stages.longs.size()]));
+  }
+  return steps;
+}
+
+std::vector<PlanStep> StepsOfThirdStage(uint64_t seed, const std::vector<PlanEntry>& plan, const PlanStages& stages,
+                                        const EpisodeConfig& config) {
+  constexpr uint64_t kPairsPerLongEntry = 3;
+  const uint64_t turn = stages.TurnOf(seed);
+  std::vector<PlanEntry> shorts;
+  std::vector<PlanEntry> longs;
+  std::vector<PlanEntry> pairable;
+  for (const PlanEntry& entry : plan) {
+    (entry.is_long ? longs : shorts).push_back(entry);
+    if (!entry.is_long && entry.way != kAtFileChanges && !IsSmallerJump(entry.way)) pairable.push_back(entry);
+  }
+  const bool has_pairs = !HasTarget(config, kMinority);
+  const uint64_t number = (seed - 1) / stages.period * (stages.period / 4) + turn - stages.third;
+  std::vector<PlanStep> steps = ShortStepsOf(turn, shorts,
+                                             !has_pairs          ? stages.shorts_per_turn
+                                             : stages.can_extend ? 1
+                                                                 : 0);
+  if (has_pairs) steps.insert(steps.begin(), PairOf(number, pairable));
+  if (longs.empty() || turn % kPairsPerLongEntry != 0) return steps;
+  PlanStep& step = steps.emplace_back(PlanStep{longs[turn / kPairsPerLongEntry % longs.size()]});
+  if (has_pairs && step.entry.way != kAtFileChanges)
+    step.inside = pairable[Draw(seed, "inside", 0).Below(pairable.size())];
+  return steps;
+}
+
 void SetClockJump(const PlanEntry& entry, const std::string& node, const EpisodeConfig& config, Draw& draw,
                   Fault* fault) {
-  // The jump must exceed most expiry times. Random episodes have the small ones.
-  constexpr Duration kSmallest = Seconds(600);
-  const Duration largest = config.options.largest_jump.value_or(kYear * 10);
-  const int64_t jump = largest > kSmallest ? DrawMagnitude(kSmallest.ns(), largest.ns(), draw) : largest.ns();
-  const Json clock = Json::ObjectOf({{"jump", entry.way == "ahead" ? jump : -jump}});
+  const JumpSize& size = *FindJumpSize(entry.way);
+  const int64_t jump = std::min(DrawMagnitude(size.least.ns(), size.most.ns(), draw),
+                                config.options.largest_jump.value_or(size.most).ns());
+  const Json clock = Json::ObjectOf({{"jump", entry.way == size.ahead ? jump : -jump}});
   fault->details.Set("clocks", Json::ObjectOf({{node, clock}}));
+}
+
+void SetReset(const PlanEntry& entry, Draw& draw, Fault* fault) {
+  const auto magnitude = [&](Duration least, Duration most) { return DrawMagnitude(least.ns(), most.ns(), draw); };
+  if (entry.way == kClosing) {
+    fault->details.Set("closes", true);
+    fault->details.Set("lookup", magnitude(Milliseconds(1), Milliseconds(64)));
+  } else if (entry.way == kSlowDns) {
+    fault->details.Set("lookup", magnitude(Milliseconds(250), Seconds(4)));  // resolvers give up after 5 s
+  } else {
+    fault->details.Set("cuts", DrawCuts(draw));
+    fault->details.Set("later-cuts", 1);
+    if (entry.is_long) fault->details.Set("every", magnitude(Milliseconds(500), Seconds(8)));
+  }
 }
 
 void SetPartition(const PlanEntry& entry, const std::string& node, const EpisodeConfig& config, Fault* fault) {
@@ -135,14 +272,16 @@ void SetPartition(const PlanEntry& entry, const std::string& node, const Episode
 
 std::vector<PlanEntry> PlanOf(const EpisodeConfig& config) {
   // The first form reaches all targets about as soon as the first target gets all forms.
-  std::multimap<std::pair<bool, size_t>, PlanEntry> by_rank;
+  std::multimap<std::tuple<bool, bool, size_t>, PlanEntry> by_rank;
   for (const bool is_long : {false, true}) {
     if (is_long && PlannedOutageOf(config) <= kLongestOrdinaryHold && config.groups.size() == 1) continue;
     const std::vector<FaultForm> forms = FormsOf(is_long, config);
     for (size_t form = 0; form < forms.size(); ++form) {
       size_t target = 0;
-      for (PlanEntry& entry : TargetsOfForm(forms[form], is_long, config))
-        by_rank.emplace(std::pair(is_long, (form + 3) * ++target), std::move(entry));
+      for (PlanEntry& entry : TargetsOfForm(forms[form], is_long, config)) {
+        const bool is_optional = entry.kind->is_optional;
+        by_rank.emplace(std::tuple(is_long, is_optional, is_optional ? form : (form + 3) * ++target), std::move(entry));
+      }
     }
   }
   std::vector<PlanEntry> plan;
@@ -150,39 +289,41 @@ std::vector<PlanEntry> PlanOf(const EpisodeConfig& config) {
   return plan;
 }
 
-// Turns come in three stages: the short entries, the long ones at any cost, and pairs. The first stage also tries the
-// long entries, because those cost little in a system that rests while it is idle.
 std::vector<PlanStep> StepsOf(uint64_t seed, const std::vector<PlanEntry>& plan, const EpisodeConfig& config) {
-  constexpr uint64_t kSeedsPerRound = 1000;
-  constexpr uint64_t kPairsPerLongEntry = 3;
-  if (plan.empty()) return {};
-  const auto longs = static_cast<uint64_t>(std::ranges::count_if(plan, &PlanEntry::is_long));
-  const uint64_t shorts = plan.size() - longs;
-  const bool can_extend = config.longest_outage > kLongestOrdinaryHold;
-  const uint64_t shorts_per_turn = std::min<uint64_t>(shorts, can_extend ? 4 : longs == 0 ? 2 : 1);
-  const uint64_t short_turns = (shorts + shorts_per_turn - 1) / shorts_per_turn;
-  // A job that starts at a round number begins with the cheap entries too, and gets new pairs.
-  const uint64_t period = kSeedsPerRound * (1 + (short_turns + longs) * 4 / kSeedsPerRound);
-  const std::optional<uint64_t> turn = TurnAt((seed - 1) % period, config);
-  if (!turn.has_value()) return {};
-
-  std::vector<PlanEntry> pairable = plan;
-  std::erase_if(pairable, [](const PlanEntry& entry) { return entry.is_long || entry.way == kAtFileChanges; });
-  const bool is_past_singles = *turn >= short_turns + longs;
-  std::vector<PlanStep> steps;
-  if (is_past_singles && !HasTarget(config, kMinority)) {
-    steps.push_back(PairOf((seed - 1) / period * (period / 4) + *turn - short_turns - longs, pairable));
-    if (can_extend) steps.push_back({plan[*turn % shorts]});
-  } else {
-    for (uint64_t i = 0; i < shorts_per_turn; ++i) steps.push_back({plan[(*turn * shorts_per_turn + i) % shorts]});
-  }
+  const PlanStages stages(plan, config);
+  if (plan.empty() || stages.IsRandom(seed)) return {};
+  const uint64_t turn = stages.TurnOf(seed);
+  if (turn >= stages.third) return StepsOfThirdStage(seed, plan, stages, config);
+  if (turn >= stages.second) return StepsOfSecondStage(turn, stages);
+  std::vector<PlanStep> steps = ShortStepsOf(turn, stages.shorts, stages.shorts_per_turn);
   // A single server rarely needs a long entry, which would double the cost of its first seeds.
-  if (config.dependents.size() == 1 && *turn < short_turns) return steps;
-  if (longs > 0 && (!is_past_singles || *turn % kPairsPerLongEntry == 0)) {
-    const uint64_t number = is_past_singles ? *turn / kPairsPerLongEntry : *turn;
-    steps.push_back({.entry = plan[shorts + number % longs], .may_end_early = *turn < short_turns || is_past_singles});
-  }
+  if (config.dependents.size() != 1 && !stages.longs.empty())
+    steps.push_back({stages.longs[turn % stages.longs.size()]});
   return steps;
+}
+
+std::vector<const Nemesis*> RandomKindsOf(uint64_t seed, const EpisodeConfig& config) {
+  std::vector<const Nemesis*> kinds = UsableKinds(config);
+  const PlanStages stages(PlanOf(config), config);
+  if (!stages.shorts.empty() && stages.TurnOf(seed) < stages.mixed)
+    std::erase_if(kinds, std::mem_fn(&Nemesis::is_optional));
+  return kinds;
+}
+
+// A failed start ends its run, so no turn of the first two stages has one.
+std::optional<uint64_t> StartCrashNumberOf(uint64_t seed, const EpisodeConfig& config) {
+  constexpr uint64_t kSeedsPerStartCrash = 3;
+  const PlanStages stages(PlanOf(config), config);
+  const auto has_crash = [&](uint64_t each) {
+    const uint64_t turn = stages.TurnOf(each);
+    if (turn >= std::max(stages.third, stages.mixed)) return each % kSeedsPerStartCrash == 0;
+    return turn >= std::max<uint64_t>(stages.second, 1) && stages.IsRandom(each);
+  };
+  if (!has_crash(seed)) return std::nullopt;
+  uint64_t number = 0;
+  for (uint64_t earlier = seed - (seed - 1) % stages.period; earlier != seed; ++earlier)
+    number += has_crash(earlier) ? 1 : 0;
+  return number;
 }
 
 NodeNameList TargetsOf(const PlanEntry& entry, const EpisodeConfig& config, const SystemView& view) {
@@ -190,6 +331,7 @@ NodeNameList TargetsOf(const PlanEntry& entry, const EpisodeConfig& config, cons
 }
 
 Fault DrawPlannedFault(const PlanEntry& entry, const std::string& node, const EpisodeConfig& config, Draw& draw) {
+  if (entry.aim == Aim::kClients) return {{}, entry.kind->begin.f, kClients, Json::ObjectOf({{kClients, true}})};
   Fault fault = DrawAimedFault(*entry.kind, entry.group, node, config, draw);
   const std::string_view kind = entry.kind->name;
   const Json nodes =
@@ -203,8 +345,8 @@ Fault DrawPlannedFault(const PlanEntry& entry, const std::string& node, const Ep
   if (kind == nemesis_name::kPartition && config.options.partition_kinds.empty())
     SetPartition(entry, node, config, &fault);
   if (kind == nemesis_name::kReset) {
-    fault.details = Json::ObjectOf({{kNodes, nodes}, {"cuts", DrawCuts(draw)}, {"later-cuts", 1}});
-    if (entry.is_long) fault.details.Set("every", magnitude(Milliseconds(500), Seconds(8)));
+    fault.details = Json::ObjectOf({{kNodes, nodes}});
+    SetReset(entry, draw, &fault);
   }
   if (kind == nemesis_name::kLag && (entry.is_long || entry.group.size() == 1)) {
     const int64_t by = entry.is_long ? magnitude(Seconds(1), Seconds(16)) : magnitude(Milliseconds(200), Seconds(2));

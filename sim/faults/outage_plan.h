@@ -12,7 +12,7 @@
 namespace gyre {
 
 struct PlanEntry {
-  enum class Aim : uint8_t { kNode, kLeader, kAll };
+  enum class Aim : uint8_t { kNode, kLeader, kAll, kClients };
 
   std::string name;  // for people: "db lag into"
   const Nemesis* kind = nullptr;
@@ -32,13 +32,19 @@ inline constexpr std::string_view kPairSeparator = " + ";
 struct PlanStep {
   PlanEntry entry;
   std::optional<PlanEntry> second = {};
+  std::optional<PlanEntry> inside = {};  // a short entry during a long one
   bool may_end_early = true;  // a long entry, if the system is busy while idle; the entry then does not count as tried
 };
 
-// The short entries in their order, and then the long ones.
+// The short entries in their order, and then the long ones. Among both, the optional kinds come last.
 std::vector<PlanEntry> PlanOf(const EpisodeConfig& config);
 // Empty for the seeds that have only random faults.
 std::vector<PlanStep> StepsOf(uint64_t seed, const std::vector<PlanEntry>& plan, const EpisodeConfig& config);
+// The kinds from which a seed draws its other faults. Optional kinds join once the plan has tried each one alone.
+std::vector<const Nemesis*> RandomKindsOf(uint64_t seed, const EpisodeConfig& config);
+// Whether the seed should crash a server during its first start, which is an optional fault too. Returns the number of
+// earlier seeds that do.
+std::optional<uint64_t> StartCrashNumberOf(uint64_t seed, const EpisodeConfig& config);
 
 // The nodes at which the entry may aim, and on which it would have an effect.
 NodeNameList TargetsOf(const PlanEntry& entry, const EpisodeConfig& config, const SystemView& view);

@@ -19,6 +19,12 @@ bool StartsWithoutDependency(const PlanEntry& entry, const PlanEntry& other, con
          });
 }
 
+bool CanPair(const PlanEntry& first, const PlanEntry& second, const EpisodeConfig& config, const SystemView& view) {
+  if (TargetsOf(second, config, view).empty()) return false;
+  return first.aim == PlanEntry::Aim::kClients || (!StartsWithoutDependency(first, second, config, view) &&
+                                                   !StartsWithoutDependency(second, first, config, view));
+}
+
 }  // namespace
 
 // The run has had no fault yet, so it shows which entries can have an effect.
@@ -39,6 +45,7 @@ bool Episodes::BeginStep(const SystemView& view) {
   wants_second_ = step_->second.has_value();
   if (entry.way != kAtFileChanges) {
     InjectEntry(entry, view);
+    if (step_->inside.has_value()) inside_at_ = earliest_ + Magnitude(unit_, PlannedOutageOf(config_) / 2);
     if (!entry.is_long) tried_[entry.name] = true;
     return true;
   }
@@ -59,21 +66,38 @@ std::string Episodes::NodeFor(const PlanEntry& entry, const SystemView& view) {
 
 void Episodes::InjectEntry(const PlanEntry& entry, const SystemView& view) {
   const std::string node = NodeFor(entry, view);
-  const Target target = {entry.group, entry.aim == PlanEntry::Aim::kAll ? std::nullopt : std::optional(node)};
+  const bool has_node = entry.aim == PlanEntry::Aim::kNode || entry.aim == PlanEntry::Aim::kLeader;
+  const Target target = {entry.group, has_node ? std::optional(node) : std::nullopt};
   Inject(DrawPlannedFault(entry, node, config_, draw_), target, view, &entry);
 }
 
 void Episodes::InjectPair(const SystemView& view) {
   const PlanEntry second = *std::exchange(step_->second, std::nullopt);
-  if (TargetsOf(second, config_, view).empty() || StartsWithoutDependency(step_->entry, second, config_, view) ||
-      StartsWithoutDependency(second, step_->entry, config_, view)) {
-    return;
-  }
+  if (!CanPair(step_->entry, second, config_, view)) return;
   const bool overlaps = PrepareSecond(*second.kind, view);
   // A node that is down cannot get a fault.
   if (view.nodes.at(NodeFor(second, view)).is_up) tried_[Concat(step_->entry.name, kPairSeparator, second.name)] = true;
   InjectEntry(second, view);
   if (overlaps) ShortenOverlap();
+}
+
+// The short fault has an id, so it ends without the long one, even if both are of one kind.
+void Episodes::InjectInside(const SystemView& view) {
+  const PlanEntry inside = *std::exchange(step_->inside, std::nullopt);
+  if (open_.empty() || !CanPair(step_->entry, inside, config_, view)) return;
+  const std::string node = NodeFor(inside, view);
+  if (!view.nodes.at(node).is_up) return;
+  // Power returns node by node, and an id has only one end.
+  if (inside.aim == PlanEntry::Aim::kAll) return;
+  tried_[Concat(step_->entry.name, kPairSeparator, inside.name)] = true;
+  Fault fault = DrawPlannedFault(inside, node, config_, draw_);
+  fault.at = earliest_;
+  const Duration end = earliest_ + inside.kind->begin.lasts(fault) + Magnitude(unit_ / 8, unit_ * 2);
+  std::vector<Fault> acts = DrawEndOf(fault, end, config_, draw_);
+  acts.insert(acts.begin(), std::move(fault));
+  for (Fault& act : acts) act.id = "inside";
+  planned_.faults.insert(planned_.faults.end(), acts.begin(), acts.end());
+  if (pace_.is_slow()) pace_.BeginSlowPeriod(earliest_);
 }
 
 // Each crash of a tour is an episode: it waits for the node to reach its site, and then for the node to recover.

@@ -1,6 +1,8 @@
 // Connection resets: both ends of every open TCP connection of some nodes get an RST, as when a load balancer or a NAT
-// gateway loses its state. The nodes keep running, and new connections work, unless the fault also cuts those.
+// gateway loses its state. The nodes keep running, and new connections work, unless the fault also cuts or closes
+// those. It can also slow down the lookups of the nodes' names, with which clients begin to reconnect.
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
@@ -14,7 +16,9 @@ namespace {
 constexpr char kResetEvery[] = "every";
 constexpr char kCuts[] = "cuts";
 constexpr char kLaterCuts[] = "later-cuts";
-constexpr Duration kShortestResetInterval = Milliseconds(1);
+constexpr char kCloses[] = "closes";
+constexpr char kLookup[] = "lookup";
+constexpr Duration kShortestResetTime = Milliseconds(1);
 
 void DrawResets(const std::vector<std::string>& nodes, const NemesisOptions& options, Draw& draw, Fault* fault) {
   DrawNodes(nodes, options, draw, fault);
@@ -34,6 +38,21 @@ int64_t LaterCutsOf(const Fault& fault) {
   return messages == nullptr ? 0 : messages->AsInt();
 }
 
+Duration LookupOf(const Fault& fault) {
+  const Json* time = fault.details.Find(kLookup);
+  return time == nullptr ? Duration() : Duration(time->AsInt());
+}
+
+bool Closes(const Fault& fault) { return fault.details.Find(kCloses) != nullptr; }
+
+void SetReconnects(uint32_t node, CutPlan cuts, Duration lookup, Cluster& cluster) {
+  cluster.CutNewConnections(node, std::move(cuts));
+  cluster.Alter(node, [&](Machine& machine) {
+    machine.DelayLookups(lookup);
+    return std::vector<NodeFinding>();
+  });
+}
+
 std::string ProblemWithResets(const Fault& fault, const std::vector<std::string>& nodes) {
   const auto is_count = [](const Json& each) { return each.is_int() && each.AsInt() > 0; };
   if (const Json* cuts = fault.details.Find(kCuts);
@@ -42,10 +61,13 @@ std::string ProblemWithResets(const Fault& fault, const std::vector<std::string>
   }
   if (const Json* later = fault.details.Find(kLaterCuts); later != nullptr && !is_count(*later))
     return "needs a message count of 1 or more in \"later-cuts\"";
-  const Json* every = fault.details.Find(kResetEvery);
-  const bool is_time = every == nullptr || (every->is_int() && every->AsInt() >= kShortestResetInterval.ns() &&
-                                            every->AsInt() <= kYear.ns());
-  return is_time ? ProblemWithNodes(fault, nodes) : "needs a time of 1ms or more in \"every\"";
+  if (Closes(fault) && *fault.details.Find(kCloses) != Json(true)) return "needs true in \"closes\"";
+  for (const char* name : {kResetEvery, kLookup}) {
+    const Json* time = fault.details.Find(name);
+    if (time != nullptr && (!time->is_int() || time->AsInt() < kShortestResetTime.ns() || time->AsInt() > kYear.ns()))
+      return Concat("needs a time of 1ms or more in \"", name, "\"");
+  }
+  return ProblemWithNodes(fault, nodes);
 }
 
 std::string ResetsInWords(const Fault& fault) {
@@ -53,12 +75,14 @@ std::string ResetsInWords(const Fault& fault) {
   const std::vector<int64_t> cuts = CutsOf(fault);
   return Concat(NodesInWords(fault), every == nullptr ? "" : Concat(", every ", RoundedText(Duration(every->AsInt()))),
                 cuts.empty() ? "" : ", then new connections after message ", absl::StrJoin(cuts, ", "),
-                LaterCutsOf(fault) == 0 ? "" : Concat(", then each connection after message ", LaterCutsOf(fault)));
+                LaterCutsOf(fault) == 0 ? "" : Concat(", then each connection after message ", LaterCutsOf(fault)),
+                Closes(fault) ? ", then closes each new connection before its first byte" : "",
+                LookupOf(fault) == Duration() ? "" : Concat(", while DNS lookups take ", RoundedText(LookupOf(fault))));
 }
 
 absl::StatusOr<NemesisRecord> ResetConnections(const Fault& fault, Cluster& cluster) {
   Json reset = ActOnNodes(fault, cluster, "reset", [&](uint32_t node) { return cluster.ResetConnections(node); });
-  if (!reset.AsObject().empty()) cluster.TookPlace(Concat("reset ", fault.kind));
+  if (!reset.AsObject().empty() || Closes(fault)) cluster.TookPlace(Concat("reset ", fault.kind));
   if (const Json* every = fault.details.Find(kResetEvery)) {
     cluster.Later(Duration(every->AsInt()),
                   [fault](Cluster& later) { return ResetConnections(fault, later).status(); });
@@ -68,7 +92,7 @@ absl::StatusOr<NemesisRecord> ResetConnections(const Fault& fault, Cluster& clus
 
 absl::StatusOr<NemesisRecord> StartResets(const Fault& fault, Cluster& cluster) {
   ActOnNodes(fault, cluster, "", [&](uint32_t node) {
-    cluster.CutNewConnections(node, CutsOf(fault), LaterCutsOf(fault));
+    SetReconnects(node, {CutsOf(fault), LaterCutsOf(fault), Closes(fault)}, LookupOf(fault), cluster);
     return true;
   });
   return ResetConnections(fault, cluster);
@@ -77,7 +101,7 @@ absl::StatusOr<NemesisRecord> StartResets(const Fault& fault, Cluster& cluster) 
 // The end also cancels the repetition (Cluster::Later).
 absl::StatusOr<NemesisRecord> StopResets(const Fault&, Cluster& cluster) {
   for (uint32_t node = 0; node < cluster.nodes().size(); ++node) {
-    if (cluster.Concerns(node)) cluster.CutNewConnections(node, {}, 0);
+    if (cluster.Concerns(node)) SetReconnects(node, {}, Duration(), cluster);
   }
   return NemesisRecord{Json(), "resets-ended"};
 }
@@ -91,11 +115,12 @@ extern constinit const Nemesis kResetNemesis{
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("reset", options); },
     .begin = {.f = "start-resets",
               .example = R"({"at": 0, "f": "start-resets", "kind": "one", "nodes": ["n1"]})",
-              .members = "nodes every cuts later-cuts",
+              .members = "nodes every cuts later-cuts closes lookup",
               .apply = StartResets,
               .draw = DrawResets,
               .problem = ProblemWithResets,
-              .words = ResetsInWords},
+              .words = ResetsInWords,
+              .lasts = LookupOf},
     .end = {.f = "stop-resets", .example = R"({"at": 0, "f": "stop-resets"})", .apply = StopResets},
     .is_standard = true,
     .is_of_network = true,

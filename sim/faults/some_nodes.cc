@@ -80,6 +80,7 @@ std::string ProblemWithNodes(const Fault& fault, const std::vector<std::string>&
 
 std::vector<std::string> NamesIn(const Fault& fault) {
   std::vector<std::string> names;
+  if (IdlesClients(fault)) return names;
   for (const Json& name : fault.details.Find(kNodes)->AsArray()) names.push_back(name.AsString());
   return names;
 }

@@ -40,6 +40,11 @@ void DrawNodes(const std::vector<std::string>& nodes, const NemesisOptions& opti
 void DrawOneNode(const std::vector<std::string>& nodes, const NemesisOptions& options, Draw& draw, Fault* fault);
 std::string ProblemWithNodes(const Fault& fault, const std::vector<std::string>& nodes);
 std::string NodesInWords(const Fault& fault);
+
+// A pause with this field has no nodes.
+inline constexpr char kClients[] = "clients";
+inline bool IdlesClients(const Fault& fault) { return fault.details.Find(kClients) != nullptr; }
+
 std::vector<std::string> NamesIn(const Fault& fault);
 // Names in a JSON array, each of `nodes`; false if there is anything else.
 bool AreNames(const Json* json, const std::vector<std::string>& nodes);

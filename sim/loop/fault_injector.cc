@@ -16,7 +16,7 @@ FaultInjector::FaultInjector(const SimulationConfig* config, const std::vector<s
     : config_(config),
       hooks_(hooks),
       queue_(queue),
-      system_{nodes, transit, packets, servers, harness},
+      system_{nodes, transit, packets, servers, harness, clients},
       clients_(clients),
       alarm_(queue->MakeAlarm("nemesis", ApplyFault{})),
       later_alarm_(queue->MakeAlarm("nemesis, later", ApplyFault{ApplyFault::Source::kLaterAct})),

@@ -16,6 +16,10 @@ bool FaultTarget::AskToLeave(uint32_t node, std::function<absl::Status(Cluster&)
   return true;
 }
 
+void FaultTarget::EndIdleClients() {
+  for (const std::string& id : ended_ids_) system_.clients->idle_faults().erase(id);
+}
+
 void FaultTarget::Partition(const Grudge& grudge, std::string name) {
   system_.transit->network().links().Partition(grudge, system_.transit->roster(), std::move(name), id_);
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "sim/clients/client_threads.h"
 #include "sim/faults/nemesis.h"
 #include "sim/loop/harness.h"
 
@@ -28,6 +29,7 @@ struct FaultedSystem {
   PacketTransit* packets;
   Servers* servers;
   Harness* harness;
+  ClientThreads* clients;
   std::multimap<Instant, LaterAct> later = {};
   std::set<std::string> took_place = {};
 };
@@ -63,14 +65,14 @@ class FaultTarget : public Cluster {
   bool Stop(uint32_t node, Successor successor) override { return servers_.Stop(node, successor, now_); }
   bool IsStoppedFor(uint32_t node, Successor successor) override { return servers_.successor(node) == successor; }
   bool ResetConnections(uint32_t node) override { return servers_.ResetConnections(node, now_); }
-  void CutNewConnections(uint32_t node, std::vector<int64_t> messages, int64_t later) override {
-    system_.packets->cuts().Set(node, std::move(messages), later);
-  }
+  void CutNewConnections(uint32_t node, CutPlan plan) override { system_.packets->cuts().Set(node, std::move(plan)); }
   bool SetHangUps(uint32_t node, bool is_on, std::set<uint32_t> from) override {
     return system_.packets->hang_ups().Enable(node, is_on, std::move(from));
   }
   bool Pause(uint32_t node) override { return servers_.Pause(node, now_); }
   bool Resume(uint32_t node) override { return servers_.Resume(node, now_); }
+  void IdleClients() override { system_.clients->idle_faults().insert(id_); }
+  void EndIdleClients() override;
   bool IsKilled(uint32_t node) override { return servers_.IsKilled(node); }
   bool Leads(uint32_t node) override { return servers_.leads(node); }
   bool SetClock(uint32_t node, const ClockError& error) override { return servers_.SetClock(node, error, now_); }

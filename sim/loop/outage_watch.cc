@@ -11,6 +11,7 @@
 #include "sim/faults/active_faults.h"
 #include "sim/faults/crash_point.h"
 #include "sim/faults/fault_names.h"
+#include "sim/faults/some_nodes.h"
 
 namespace gyre {
 namespace {
@@ -61,7 +62,7 @@ size_t FindMessage(absl::string_view line) {
 void OutageWatch::Begin(const Fault& fault, const Json& done, Instant now) {
   const Nemesis& nemesis = NemesisOf(fault);
   if (nemesis.is_of_network) End(fault, now);  // it replaces the fault with the same id
-  if (nemesis.is_outage) active_outages_.push_back(fault);
+  if (nemesis.is_outage && !IdlesClients(fault)) active_outages_.push_back(fault);
   for (size_t i = 0; i < records_.size(); ++i) {
     const std::string& name = (*nodes_)[i];
     if (done.is_object() ? done.Find(name) == nullptr : !NamesNode({fault}, name)) continue;

@@ -4,9 +4,16 @@
 
 namespace gyre {
 
-void ConnectionCuts::Set(uint32_t node, std::vector<int64_t> messages, int64_t later) {
+void ConnectionCuts::Set(uint32_t node, CutPlan plan) {
   plans_.erase(node);
-  if (!messages.empty() || later > 0) plans_.emplace(node, Plan{std::move(messages), later});
+  if (!plan.messages.empty() || plan.later > 0 || plan.closes) plans_.emplace(node, Plan{std::move(plan)});
+}
+
+void ConnectionCuts::OnArrival(Packet* packet) {
+  const auto closes = [&](uint32_t node) { return plans_.contains(node) && plans_.at(node).closes; };
+  if (packet->kind != Packet::Kind::kAck || (!closes(packet->src) && !closes(packet->dest))) return;
+  due_.push_back(AnswerTo(*packet, Packet::Kind::kFin));
+  packet->kind = Packet::Kind::kReset;
 }
 
 bool ConnectionCuts::OnSend(const Packet& packet) {

@@ -11,20 +11,27 @@
 
 namespace gyre {
 
-class ConnectionCuts {
- public:
+struct CutPlan {
   // The i-th new connection between the node and each peer is reset after `messages[i]` messages. All later ones are
   // reset after `later` messages, unless that is 0.
-  void Set(uint32_t node, std::vector<int64_t> messages, int64_t later);
+  std::vector<int64_t> messages = {};
+  int64_t later = 0;
+  // Each new connection is closed before its first byte, as by a proxy. The listening program never sees it.
+  bool closes = false;
+};
+
+class ConnectionCuts {
+ public:
+  void Set(uint32_t node, CutPlan plan);
   // Returns false if the packet's connection has just been cut.
   bool OnSend(const Packet& packet);
-  // The reset that follows the last message of each connection that is cut now.
+  // May turn the last packet of a handshake into a reset.
+  void OnArrival(Packet* packet);
+  // The reset that follows the last message of each connection that is cut now, and the FIN of each that is closed.
   std::vector<Packet> TakeDue() { return std::exchange(due_, {}); }
 
  private:
-  struct Plan {
-    std::vector<int64_t> messages;
-    int64_t later = 0;
+  struct Plan : CutPlan {
     std::map<uint32_t, size_t> connections = {};  // so far, by peer
     std::map<ConnectionId, int64_t> left = {};    // messages
   };

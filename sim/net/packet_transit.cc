@@ -62,9 +62,9 @@ void PacketTransit::Send(Packet packet, Instant now) {
 // The moment of a hang-up is the moment at which the server sees it, so the FIN has no delay of its own.
 std::vector<Packet> PacketTransit::SendHangUps(Instant now) {
   std::vector<Packet> resets;
-  for (const Packet& reset : cuts_.TakeDue()) {
-    resets.push_back(AnswerTo(reset, Packet::Kind::kReset));
-    Enqueue(reset, now);
+  for (const Packet& end : cuts_.TakeDue()) {
+    if (end.kind == Packet::Kind::kReset) resets.push_back(AnswerTo(end, Packet::Kind::kReset));
+    Enqueue(end, now);
   }
   for (const Packet& fin : hang_ups_.TakeDue()) {
     resets.push_back(AnswerTo(fin, Packet::Kind::kReset));
@@ -312,7 +312,10 @@ std::vector<Packet> PacketTransit::Advance(uint32_t index, Instant now) {
   }
   if (flow.unheard.has_value() && flow.unheard->at <= now) ArriveAgain(flow, now, &arrived);
   if (flow.again <= now) TryAgain(flow, now, &arrived);
-  for (const Packet& packet : arrived) TakeAnswer(packet, now);
+  for (Packet& packet : arrived) {
+    TakeAnswer(packet, now);
+    cuts_.OnArrival(&packet);
+  }
   Arm(index, now);
   return arrived;
 }

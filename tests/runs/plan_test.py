@@ -2,6 +2,7 @@
 """The plan of faults: every entry occurs at its length, crashes reach rare file changes, and the final check waits."""
 
 import json
+import re
 import shutil
 import unittest
 
@@ -46,8 +47,13 @@ def entries_in(faults):
         if "clocks" in fault:
             nodes = list(fault["clocks"])
             jump = fault["clocks"][nodes[0]].get("jump", 0)
-            way = "ahead" if jump >= 600e9 else "back" if jump <= -600e9 else "small"
+            size = "" if abs(jump) >= 365 * 86400e9 else " by hours" if abs(jump) >= 3600e9 else " by seconds"
+            way = ("ahead" if jump > 0 else "back") + size
+        if "lookup" in fault:
+            way = "and close" if "closes" in fault else "with slow DNS"
         forms = [("cluster" if len(nodes) > 1 else "".join(nodes), way), ("".join(nodes), "")]
+        if "clients" in fault:
+            yield "clients idle long"
         if grudge := fault.get("grudge"):
             everyone = {*grudge, *sum(grudge.values(), [])}
             cuts = {node: (set(grudge.get(node, [])) == everyone - {node}, all(node in grudge.get(each, []) for each in everyone - {node}))
@@ -75,32 +81,45 @@ class Plan(runs.RunsTestCase):
             plan = line["coverage"]["outages"]
             self.assertLessEqual(set(some_entries), set(plan))
             self.assertNotIn("child-process", str(plan))
+            optional = {name.split()[1] for name in plan if plan[name] and re.search("clock|replace", name) and "+" not in name}
+            self.assertLessEqual(len(optional), 1)
+            self.assertFalse(line["seed"] < 3 and {"clock", "replace"} & {name.split()[0] for name in line["coverage"]["faults"]})
             if tried := [name for name in plan if plan[name] and "+" not in name]:
                 self.gyre("test", *options, "--seed", line["seed"], status=0)
                 seen = set(entries_in(json.loads(self.read("store/latest/run.json"))["config"]["faults"]))
+                # The last short entry of a seed may become a random long outage.
+                seen |= {name.removesuffix(" long") for name in seen}
                 # Any node may lead.
                 self.assertLessEqual(set(tried), seen | {"leader " + name.partition(" ")[2] for name in seen}, line["seed"])
 
     def test_a_single_server(self):
-        self.check_plan(6, ["db kill", "db clock back", "db pause long"], "-w", "./ping.py", "--service", "db=./db.py")
+        self.check_plan(10, ["db clock back", "db reset and close", "clients idle long", "db pause long"], "-w", "./ping.py", "--service", "db=./db.py")
 
     @runs.slow
     def test_a_stack(self):
-        self.check_plan(18, ["db replace", "worker lag into", "worker lag out-of", "db reset long"],
+        self.check_plan(31, ["db replace", "worker lag into", "worker lag out-of", "db reset long"],
                         "-w", "./ping.py", "--service", "db=./db.py", "--service", "worker=./worker.py")
 
     def test_a_cluster(self):
-        self.check_plan(37, ["leader pause", "cluster kill", "n2 partition into", "n2 partition out-of", "n1 kill long"],
+        self.check_plan(55, ["leader pause", "cluster kill", "n2 partition into", "n2 partition out-of", "n1 kill long"],
                         "-w", "echo", "--bin", runs.built("cpp-echo"), "--node-count", 3)
 
     def test_pairs_come_next(self):
-        done = self.gyre("sweep", *LOAD, "-w", "echo", "--bin", runs.built("cpp-echo"), "--node-count", 2, "--nemesis", "pause",
-                         "--nemesis-schedule", "episodes", "--seeds", "1-26", status=0)
-        self.assertIn("Tried 6 of 6 planned faults, and 9 pairs.", done.out)
+        options = (*LOAD, "-w", "echo", "--bin", runs.built("cpp-echo"), "--node-count", 2, "--nemesis", "pause", "--nemesis-schedule", "episodes")
+        done = self.gyre("sweep", *options, "--seeds", "1-26", "--out", "runs.jsonl", status=0)
+        self.assertIn("Tried 6 of 6 planned faults", done.out)
+        pairs = {name: run["seed"] for run in map(json.loads, self.read("runs.jsonl").splitlines()) for name in run["coverage"]["outages"]
+                 if "+" in name}
+        self.assertEqual(sum("long" not in name for name in pairs), 9)
+        self.gyre("test", *options, "--seed", next(seed for name, seed in pairs.items() if "long +" in name), status=0)
+        faults = json.loads(self.read("store/latest/run.json"))["config"]["faults"]
+        inner = [fault.get("fault-id") for fault in faults].index("inside")
+        self.assertEqual([fault["f"] for fault in faults[inner - 1:inner + 3]], ["pause", "pause", "resume", "resume"])
+        self.assertGreaterEqual(faults[inner + 2]["at"] - faults[inner - 1]["at"], LONG * 1e9)
 
-    def sweep_store(self, bug, status):
+    def sweep_store(self, bug, status, seeds="1-6"):
         return self.gyre("sweep", "-w", "./ping.py", "--service", f"db=./store.py {bug}", "--nemesis", "kill", "--time-limit", 5,
-                         "--longest-outage", 200, "--seeds", "1-6", *runs.FIRST_FAILURE, status=status)
+                         "--longest-outage", 200, "--seeds", seeds, *runs.FIRST_FAILURE, status=status)
 
     def test_crashes_reach_a_periodic_save(self):
         self.sweep_store("periodic", 1)
@@ -109,11 +128,11 @@ class Plan(runs.RunsTestCase):
 
     @runs.long
     def test_crashes_reach_the_first_start(self):
-        self.assertIn("kill:db:2", self.sweep_store("first-start", 1).out)
+        self.assertIn("kill:db:2", self.sweep_store("first-start", 1, "8-12").out)
         self.assertRegex(self.gyre("replay", "--strict", status=1).out, r"killed\s+before\s+file\s+change\s+2")
         self.gyre("shrink", status=1)
         self.assertIn("kill:db:2", self.read("store/latest/run.json"))
-        self.sweep_store("none", 0)
+        self.sweep_store("none", 0, "4-9")
 
     def test_a_wrong_start_crash_is_rejected(self):
         for value in "db:2", "kill:dv:2", "kill:db:0", "pause:db:2":

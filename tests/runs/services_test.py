@@ -118,6 +118,44 @@ class Services(runs.RunsTestCase):
         self.run_stack(fault={"at": "0s", "f": "start-resets", "nodes": ["worker"], "cuts": [3], "later-cuts": 1})
         self.assertRegex("".join(re.findall(r"lost after (\d+)", self.log("worker"))[1:]), "^10{12,}$")
 
+    def test_a_closed_connection_ends_before_its_first_byte_and_never_reaches_the_server(self):
+        self.write("db.py", DB.replace("ready.accept()[0])", "ready.accept()[0]), print('accepted', time.monotonic())"), 0o755)
+        self.write("worker.py", PYTHON + """while time.sleep(0.3) is None:
+    with socket.create_connection(("db", 7000), timeout=0.1) as link:
+        print(link.recv(1) if select.select([link], [], [], 0.1)[0] else "open", time.monotonic())
+""", 0o755)
+        self.run_stack("--doublecheck", fault={"at": "1.1s", "f": "start-resets", "nodes": ["db"], "closes": True, "for": "2s"})
+        closed = [float(time) for time in re.findall(r"b'' (\S+)", self.log("worker"))]
+        self.assertGreater(len(closed), 4)
+        self.assertRegex(self.log("worker"), r"(?s)open.*b''.*open")
+        accepted = [float(time) for time in re.findall(r"accepted (\S+)", self.log("db"))]
+        self.assertEqual([time for time in accepted if closed[0] <= time <= closed[-1]], [])
+
+    def test_dns_follows_addresses_and_takes_time(self):
+        self.write("worker.py", PYTHON + """query = socket.socket(type=socket.SOCK_DGRAM)
+query.connect((open("/etc/resolv.conf").read().split()[1], 53))
+while time.sleep(0.3) is None:
+    start = time.monotonic()
+    query.send(bytes([0, 7, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 2, *b"DB", 0, 0, 1, 0, 1]))
+    response = query.recv(512)
+    if response[3] & 15 == 0:
+        print("asked", socket.inet_ntoa(response[-4:]), round(time.monotonic() - start))
+        try:
+            print("resolved", socket.gethostbyname("db"), round(time.monotonic() - start))
+        except OSError:
+            pass
+""", 0o755)
+        self.run_stack("--doublecheck", fault={"at": "0.1s", "f": "start-resets", "nodes": ["db"], "lookup": "1s", "for": "3s"})
+        self.assertRegex(self.log("worker"), r"(?s)asked 10.0.0.1 1\n[^\n]*resolved 10.0.0.1 2\n.*resolved 10.0.0.1 0\n")
+        self.run_stack(fault={"at": "1s", "f": "remove", "nodes": ["db"], "for": "0.5s"})
+        self.assertRegex(self.log("worker"), r"(?s)asked 10.0.0.1 0.*asked 10.0.0.4 0")
+
+    def test_idle_clients_begin_no_operation(self):
+        self.run_stack(fault={"at": "1s", "f": "pause", "clients": True, "for": "1.5s"})
+        events = "".join({"pause": "(", "resume": ")"}.get(op["f"], "x" * (op["type"] == "invoke")) for op in self.history())
+        self.assertRegex(events, r"^x+\(+\)+x+")
+        self.assertNotIn("lost", self.log("worker"))
+
     def test_a_service_hangs_up_only_if_the_fault_names_it(self):
         for more in {}, {"from": ["worker"]}:
             self.run_stack(fault={"at": "0s", "f": "start-hang-ups", "nodes": ["db"], **more})

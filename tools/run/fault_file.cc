@@ -18,7 +18,7 @@ namespace {
 constexpr std::string_view kAt = "at";
 constexpr std::string_view kFor = "for";
 constexpr std::string_view kAfter = "after";  // has a time for each node
-constexpr std::string_view kTimes[] = {kAt, kAfter, "breaks-after", "by", "every", "jump", "over", "strobe"};
+constexpr std::string_view kTimes[] = {kAt, kAfter, "breaks-after", "by", "every", "jump", "lookup", "over", "strobe"};
 
 // No fault is meant to come, or to last, less than that after another.
 constexpr int64_t kLeastNs = 1000;

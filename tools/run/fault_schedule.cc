@@ -201,6 +201,12 @@ std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config) {
   episodes.longest_outage = config.longest_outage;
   episodes.has_bursts = config.nemesis_schedule == kBursts;
   episodes.expects_operations = config.workload != kCommandsWorkload && config.rate.num > 0;
+  episodes.has_real_servers = HasRealServers(config);
+  const auto has_commands = [](const NodeConfig& node) {
+    return node.container && !node.container->test_commands.empty();
+  };
+  episodes.can_idle_clients = PacesAllClients(config) && (episodes.expects_operations || config.repeats_client ||
+                                                          std::ranges::any_of(config.nodes, has_commands));
   episodes.seeds_per_random_seed = SuitsTimetable(config) ? 2 : 4;
   return episodes;
 }

@@ -6,6 +6,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
+#include "sim/faults/outage_plan.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/standard_faults.h"
 
@@ -28,7 +29,7 @@ absl::Status CheckStartCrash(const RunConfig& config) {
       "--start-crash needs kill or power, a node of --serve or --service, and a number, such as kill:db:16.");
 }
 
-std::vector<std::string> StartCrashesOf(const RunConfig& config) {
+std::string StartCrashOfSweep(uint64_t seed, RunConfig config) {
   // The number of changes is unknown, so each round halves the gaps on a logarithmic scale.
   constexpr int kChanges[] = {16, 4,  2, 64, 8,  32, 3,  128, 6,  23, 11, 45,  256, 5,    90, 7,
                               13, 19, 9, 27, 38, 10, 54, 512, 12, 76, 14, 181, 15,  1024, 17, 21};
@@ -41,11 +42,12 @@ std::vector<std::string> StartCrashesOf(const RunConfig& config) {
         targets.push_back(Concat(kind, ":", node, ":"));
     }
   }
-  std::vector<std::string> values;
-  for (const int change : kChanges) {
-    for (const std::string& target : targets) values.push_back(Concat(target, change));
-  }
-  return values;
+  if (targets.empty()) return "";
+  // Seeds with another schedule count like those that follow the plan.
+  config.awaits_episodes = true;
+  const std::optional<uint64_t> number = StartCrashNumberOf(seed, *EpisodeConfigOf(config));
+  if (!number.has_value()) return "";
+  return Concat(targets[*number % targets.size()], kChanges[*number / targets.size() % std::size(kChanges)]);
 }
 
 }  // namespace gyre

@@ -18,8 +18,8 @@ struct StartCrash {
 std::optional<StartCrash> StartCrashOf(const RunConfig& config);
 absl::Status CheckStartCrash(const RunConfig& config);
 
-// The values of the option that a sweep goes through, in order. Containers and adapters get none: their start scripts
-// create a database once, and are rarely the user's code.
-std::vector<std::string> StartCrashesOf(const RunConfig& config);
+// The value of the option for a seed of a sweep; empty for most seeds. Containers and adapters get none: their start
+// scripts create a database once, and are rarely the user's code.
+std::string StartCrashOfSweep(uint64_t seed, RunConfig config);
 
 }  // namespace gyre

@@ -45,7 +45,7 @@ void SimplifyFaults(Shrinker& shrinker) {
         Steps steps = all;
         const auto is_optional = [](const Json::Member& field) {
           return field.first == "every" || field.first == "changes" || field.first == "site" ||
-                 field.first.ends_with("cuts");
+                 field.first == "closes" || field.first == "lookup" || field.first.ends_with("cuts");
         };
         Fault& fault = steps[i].acts[act];
         if (std::erase_if(fault.details.AsObject(), is_optional) > 0 &&
@@ -61,11 +61,13 @@ void SimplifyFaults(Shrinker& shrinker) {
           moved[i].acts[act].at = inside.back().from;
           candidates.push_back(WithSteps(shrinker.best(), shrinker.trial(), moved));
         }
-        if (const Json* later = all[i].acts[act].details.Find("later-cuts")) {
-          Steps with_later = steps;
-          with_later[i].acts[act].details.Set("later-cuts", *later);
-          if (with_later[i].acts[act].details.AsObject().size() < all[i].acts[act].details.AsObject().size())
-            candidates.push_back(WithSteps(shrinker.best(), shrinker.trial(), with_later));
+        for (const char* name : {"later-cuts", "closes", "lookup"}) {
+          const Json* kept = all[i].acts[act].details.Find(name);
+          if (kept == nullptr) continue;
+          Steps with_one = steps;
+          with_one[i].acts[act].details.Set(name, *kept);
+          if (with_one[i].acts[act].details.AsObject().size() < all[i].acts[act].details.AsObject().size())
+            candidates.push_back(WithSteps(shrinker.best(), shrinker.trial(), with_one));
         }
         const Json* cuts = all[i].acts[act].details.Find("cuts");
         for (size_t cut = 0; cuts != nullptr && cuts->AsArray().size() > 1 && cut < cuts->AsArray().size(); ++cut) {

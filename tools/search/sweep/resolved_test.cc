@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/check.h"
 #include "tools/run/fault_schedule.h"
+#include "tools/run/start_crash.h"
 #include "tools/search/sweep/sweep_options.h"
 
 namespace gyre {
@@ -52,6 +53,12 @@ Settings ResolvedTest::DrawnAt(uint64_t seed) const {
   Settings drawn = DrawFromChoices(choices_, SeedsOf(seed));
   const Settings ranged = DrawFromRanges(ranges_, SeedsOf(seed));
   drawn.insert(drawn.end(), ranged.begin(), ranged.end());
+  if (variation_.fixed || !DrawsStartCrashes(config_, given_, ranges_)) return drawn;
+  // The other options decide how long the plan is.
+  if (const absl::StatusOr<RunConfig> config = ConfigWith(drawn); config.ok()) {
+    const std::string crash = StartCrashOfSweep(seed, *config);
+    if (!crash.empty()) drawn.push_back(OptionSetting::Of("start-crash", crash));
+  }
   return drawn;
 }
 

@@ -16,7 +16,6 @@
 #include "tools/resolve/run_options.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/standard_faults.h"
-#include "tools/run/start_crash.h"
 
 namespace gyre {
 namespace {
@@ -100,18 +99,10 @@ const char* ValuesOf(const UsualChoice& usual, const RunConfig& config) {
                                 : "episodes episodes episodes bursts";
 }
 
-// Every second seed has a crash, so a bug of the first start does not hide all others.
-OptionChoice ChoiceOfStartCrashes(const RunConfig& config) {
-  OptionChoice choice = {"start-crash", {}};
-  for (const std::string& value : StartCrashesOf(config)) choice.values.insert(choice.values.end(), {"-", value});
-  return choice;
-}
-
 size_t IndexOfChoice(const OptionChoice& choice, DrawSeeds seeds) {
   const size_t count = choice.values.size();
   // Schedules rotate, so that even a short sweep pauses threads.
   if (choice.name == "thread-schedule") return (seeds.start - 1) / seeds.seeds_per_start % count;
-  if (choice.name == "start-crash") return (seeds.own - 1) % count;
   Draw draw(seeds.For(choice.name), "vary", Key(choice.name).hash());
   if (choice.name != "nemesis-schedule") return draw.Below(count);
   // The seeds that follow the plan need episodes (EpisodeConfig::seeds_per_random_seed).
@@ -183,13 +174,15 @@ std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vecto
     choices.push_back(
         {usual.name, absl::StrSplit(ValuesOf(usual, config), ' '), HasNode(config, &NodeTraits::defines_operations)});
   }
-  // A snapshot cannot hold such a start.
-  const bool may_crash = config.seeds_per_start == 1 && std::ranges::count(given, "start-crash") == 0 &&
-                         (config.nemesis.crash_at == "call" || std::ranges::count(given, "crash-at") == 0) &&
-                         std::ranges::count(ranges, "node-count", &OptionRange::name) == 0;
-  if (OptionChoice crashes = ChoiceOfStartCrashes(config); may_crash && !crashes.values.empty())
-    choices.push_back(std::move(crashes));
   return choices;
+}
+
+bool DrawsStartCrashes(const RunConfig& config, const std::vector<std::string>& given,
+                       const std::vector<OptionRange>& ranges) {
+  // A snapshot cannot hold such a start.
+  return config.parity != "maelstrom" && config.seeds_per_start == 1 && std::ranges::count(given, "start-crash") == 0 &&
+         (config.nemesis.crash_at == "call" || std::ranges::count(given, "crash-at") == 0) &&
+         std::ranges::count(ranges, "node-count", &OptionRange::name) == 0;
 }
 
 Settings DrawFromChoices(const std::vector<OptionChoice>& choices, DrawSeeds seeds) {

@@ -68,4 +68,8 @@ Settings DrawFromChoices(const std::vector<OptionChoice>& choices, DrawSeeds see
 // transactions of more than one operation, thread switches out of turn. The faults are to be planned afterwards.
 void TurnOffSome(DrawSeeds seeds, RunConfig* config);
 
+// Whether some seeds of a sweep get a --start-crash. `given` are the options that the user has set.
+bool DrawsStartCrashes(const RunConfig& config, const std::vector<std::string>& given,
+                       const std::vector<OptionRange>& ranges);
+
 }  // namespace gyre

@@ -60,10 +60,14 @@ class KafkaClient : public Client {
   ClientAction OnReply(const Op& op, const Json& request, Json reply) override {
     const RpcShape& shape = KafkaProtocol().rpcs[rpc_];
     std::optional<ReplyFault> fault = FindFault(KafkaProtocol(), rpc_, request, reply, table_->census.get());
-    const bool is_error = !fault.has_value() && reply.Find("type")->AsString() == ErrorShape().type;
-    if (!fault.has_value() && !is_error) fault = FindUnasked(shape, request, reply);
+    if (IsErrorReply(reply)) {
+      Completion completion = ErrorCompletion(reply, op.value, op.f == Atom("assign"));
+      completion.fault = std::move(fault);
+      return completion;
+    }
+    table_->census->Count(node_, shape.request.type, fault.has_value());
+    if (!fault.has_value()) fault = FindUnasked(shape, request, reply);
     if (fault.has_value()) return Malformed(op, *std::move(fault));
-    if (is_error) return ErrorCompletion(reply, op.value, op.f == Atom("assign"));
     switch (rpc_) {
       case kSend: {
         const Json::Array& mop = op.value.AsArray()[0].AsArray();
@@ -161,7 +165,7 @@ class KafkaClient : public Client {
   }
 
   ClientAction Malformed(const Op& op, ReplyFault fault) const {
-    fault.invalidates = !table_->parity_maelstrom;
+    fault.invalidates = fault.invalidates && !table_->parity_maelstrom;
     return MalformedReply(op.value, node_, std::move(fault));
   }
 

@@ -228,6 +228,10 @@ const BodyShape& ErrorShape() {
   return *shape;
 }
 
+bool IsErrorReply(const Json& reply) {
+  return reply.Find("type") != nullptr && *reply.Find("type") == Json(ErrorShape().type);
+}
+
 ReplyFault MakeFault(const RpcShape& rpc, const char* kind, Json misfit, const Json& request, const Json& reply,
                      const char* to_do) {
   return {kind, Json::ObjectOf({{"what", "misfit"},
@@ -247,12 +251,17 @@ std::optional<ReplyFault> FindFault(const Protocol& protocol, size_t rpc, const 
   const RpcShape& shape = protocol.rpcs[rpc];
   std::optional<Misfit> misfit = MisfitIn(protocol, shape.reply, reply);
   if (!misfit.has_value()) {
-    const bool is_error = reply.Find("type")->AsString() == ErrorShape().type;
     // An error may carry whatever helps its author; it is kept in the history.
-    if (!is_error) CountExtraMembers(shape.reply, reply, census);
+    if (IsErrorReply(reply)) return std::nullopt;
+    CountExtraMembers(shape.reply, reply, census);
     return std::nullopt;
   }
-  return MakeFault(shape, misfit->kind, std::move(misfit->facts), request, reply, "keep-shape");
+  // The reply to another request is not a mistake of form: the node has mixed up two requests.
+  const bool is_mixed_up = misfit->facts.Find("answers") != nullptr;
+  ReplyFault fault = MakeFault(shape, misfit->kind, std::move(misfit->facts), request, reply, "keep-shape");
+  if (IsErrorReply(reply)) fault.facts.Set("expected", ErrorShape().type);
+  fault.invalidates = is_mixed_up;
+  return fault;
 }
 
 std::optional<ReplyFault> FindRounding(const RpcShape& rpc, const Json& request, const Json& reply) {

@@ -58,6 +58,8 @@ struct Protocol {
 // The reply that may stand for any: {"type": "error", "code", "text"}.
 const BodyShape& ErrorShape();
 
+bool IsErrorReply(const Json& reply);
+
 // What sort of JSON a value is, as facts.
 Json SortOf(const Json& value);
 
@@ -68,6 +70,7 @@ ReplyFault MakeFault(const RpcShape& rpc, const char* kind, Json misfit, const J
 // Whether `reply`, a body, answers `request`, a body of protocol.rpcs[rpc]: nothing if so, else what was sent, what was
 // expected, what came, what is wrong with it and what to do. Members that the shape does not name are allowed, and
 // counted in `census`. Kinds: fractional-integer, missing-field, null-list (of a transaction), wrong-reply, wrong-type.
+// As in Maelstrom, a mistake of form does not make the run invalid, and an error with one is still an error.
 std::optional<ReplyFault> FindFault(const Protocol& protocol, size_t rpc, const Json& request, const Json& reply,
                                     ReplyCensus* census);
 

@@ -26,20 +26,21 @@ class RpcClient : public Client {
     const OpCodec& codec = CodecOf(op);
     const RpcShape& shape = table_->protocol->rpcs[codec.rpc];
     std::optional<ReplyFault> fault = FindFault(*table_->protocol, codec.rpc, request, reply, table_->census.get());
-    const bool is_error = !fault.has_value() && reply.Find("type")->AsString() == ErrorShape().type;
+    const bool is_error = IsErrorReply(reply);
+    if (!is_error) table_->census->Count(node_, shape.request.type, fault.has_value());
     if (!fault.has_value() && !is_error && codec.compare != nullptr) fault = codec.compare(shape, request, reply);
-    if (fault.has_value()) {
-      fault->invalidates = !table_->forgives;
-      return MalformedReply(op.value, node_, *std::move(fault));
-    }
+    if (fault.has_value() && table_->forgives) fault->invalidates = false;
+    if (fault.has_value() && !is_error) return MalformedReply(op.value, node_, *std::move(fault));
     if (is_error) {
+      const Json code = reply.Find("code") == nullptr ? Json() : *reply.Find("code");
       if (table_->throws) return Thrown(op, "error-reply", reply.Dump());
-      if (codec.answer != nullptr && reply.Find("code")->is_int()) {
-        std::optional<Json> answer = codec.answer(op.value, reply.Find("code")->AsInt());
+      if (codec.answer != nullptr && code.is_int()) {
+        std::optional<Json> answer = codec.answer(op.value, code.AsInt());
         if (answer.has_value()) return Completion{OpType::kOk, *std::move(answer), Json(), Json()};
       }
       Completion completion = ErrorCompletion(reply, op.value, codec.repeatable == Repeatable::kIdempotent);
-      if (codec.may_be_missing && *reply.Find("code") == Json(kNotSupported)) {
+      completion.fault = std::move(fault);
+      if (codec.may_be_missing && code == Json(kNotSupported)) {
         Json facts = Json::ObjectOf({{"what", "not-supported"}, {"request", shape.request.type}});
         completion.fault = ReplyFault{"not-supported", std::move(facts), false};
       }

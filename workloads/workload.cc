@@ -57,4 +57,20 @@ SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, Scrip
   return load;
 }
 
+void ReplyCensus::Count(const std::string& node, const std::string& request, bool is_malformed) {
+  if (is_malformed) {
+    ++replies_[{node, request}].malformed;
+    return;
+  }
+  served_.insert(request);
+  if (const auto found = replies_.find({node, request}); found != replies_.end()) found->second.has_recovered = true;
+}
+
+bool ReplyCensus::IsBroken(const std::string& node, const std::string& request) const {
+  constexpr uint64_t kMinInARow = 4;
+  const auto found = replies_.find({node, request});
+  return !served_.contains(request) ||
+         (found != replies_.end() && found->second.malformed >= kMinInARow && !found->second.has_recovered);
+}
+
 }  // namespace gyre

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -59,6 +60,19 @@ struct WorkloadOptions {
 struct ReplyCensus {
   // How often each member came that the protocol does not name: "read_ok.version" -> 12.
   std::map<std::string, uint64_t> extra_members;
+
+  // Counts a reply other than an error.
+  void Count(const std::string& node, const std::string& request, bool is_malformed);
+  // Whether the malformed replies are more than a slip: no node has served the request, or this node no longer does.
+  bool IsBroken(const std::string& node, const std::string& request) const;
+
+ private:
+  struct Replies {
+    uint64_t malformed = 0;
+    bool has_recovered = false;
+  };
+  std::set<std::string> served_;
+  std::map<std::pair<std::string, std::string>, Replies> replies_;
 };
 
 // A workload made for one run.

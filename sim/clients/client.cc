@@ -32,11 +32,13 @@ Completion ErrorCompletion(const Json& reply, const Json& value, bool idempotent
   const Json* code = reply.Find("code");
   const Json* text = reply.Find("text");
   const ErrorCode* known = code != nullptr && code->is_int() ? FindErrorCode(code->AsInt()) : nullptr;
-  Json name = known != nullptr ? Json(known->name) : code != nullptr ? *code : Json();
+  Json name = known != nullptr ? Json(known->name) : code != nullptr ? *code : Json("unknown");
   const bool definite = known != nullptr && known->definite;
   Completion completion;
   completion.type = definite || idempotent ? OpType::kFail : OpType::kInfo;
   completion.value = value;
+  // Without a code, a missing key looks like an outage, and must not fail the recovery check.
+  completion.is_rejection = code == nullptr || !code->is_int();
   completion.error = Json(Json::Array{std::move(name), text != nullptr ? *text : Json()});
   return completion;
 }
@@ -60,7 +62,9 @@ bool IsRejection(const Op& completion) {
 
 Completion MalformedReply(const Json& value, const std::string& node, ReplyFault fault) {
   Json exception = Json::ObjectOf({{"class", "malformed-reply"}, {"node", node}, {"facts", fault.facts}});
-  return {OpType::kInfo, value, Json(), std::move(exception), std::move(fault)};
+  Completion completion = {OpType::kInfo, value, Json(), std::move(exception), std::move(fault)};
+  completion.is_rejection = true;  // the node has responded, and its finding says more than an outage would
+  return completion;
 }
 
 Completion TimeoutCompletion(const Json& value, bool idempotent) {

@@ -109,10 +109,12 @@ RunFinding RecoveryFinding(const std::string& node, Json facts, const RecoveryCh
 
 }  // namespace
 
+bool IsMalformedReply(const RunFinding& finding) { return finding.facts.Find("misfit") != nullptr; }
+
 bool IsWarningOfPass(const RunFinding& finding) {
   constexpr std::string_view kKinds[] = {kEndlessTraffic, kFailedAgain, kReconnectLoop,
                                          kSilentNode,     kStall,       kThreadDied};
-  return std::ranges::count(kKinds, finding.kind) > 0;
+  return std::ranges::count(kKinds, finding.kind) > 0 || (IsMalformedReply(finding) && !finding.invalidates);
 }
 
 std::string ErrorAsText(const Json& error) {

@@ -25,6 +25,9 @@ inline constexpr char kStall[] = "stall";
 inline constexpr char kThreadDied[] = "thread-died";
 // Whether the finding says what did not work in a run that may be valid.
 bool IsWarningOfPass(const RunFinding& finding);
+// Such a finding has one of several kinds. Coverage::warnings has them all under this key.
+inline constexpr char kMalformedReply[] = "malformed-reply";
+bool IsMalformedReply(const RunFinding& finding);
 
 // One or two failures may be bad luck, such as message loss or a transaction conflict.
 inline constexpr uint64_t kFewestFailedProbes = 5;

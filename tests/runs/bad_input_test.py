@@ -134,7 +134,7 @@ class BadNodes(runs.RunsTestCase):
 
     @runs.long
     def test_a_storm_of_messages(self):
-        # Invalid from its first read on, which has no messages; without an end it would run to its limit of 10 million.
+        # Invalid from its first read on, which gets the wrong reply; without an end it would run to its limit of 10 million.
         done = self.gyre("test", "-w", "broadcast", "--seed", "1", "--node-count", "3", "--json", "--bin",
                          runs.node("bad/storm.py"), status=1)
         self.assertEqual((done.json()["valid"], done.json()["reason"], done.json()["anomaly"]),

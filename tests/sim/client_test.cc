@@ -23,8 +23,8 @@ TEST_CASE("error replies, as Maelstrom maps them") {
       {R"({"type":"error","code":30,"text":"x"})", false, OpType::kFail, R"(["txn-conflict","x"])"},
       {R"({"type":"error","code":1000,"text":"x"})", false, OpType::kInfo, R"([1000,"x"])"},
       {R"({"type":"error","code":"no","text":"x"})", false, OpType::kInfo, R"(["no","x"])"},
-      {R"({"type":"error"})", false, OpType::kInfo, R"([null,null])"},
-      {R"({"type":"error"})", true, OpType::kFail, R"([null,null])"},
+      {R"({"type":"error"})", false, OpType::kInfo, R"(["unknown",null])"},
+      {R"({"type":"error"})", true, OpType::kFail, R"(["unknown",null])"},
   };
   for (const Row& row : rows) {
     CAPTURE(std::string(row.reply));

@@ -219,7 +219,8 @@ TEST_CASE("replies that are not the answer to their request") {
       const std::string wanted = "info " + FromJson(row.op).Dump() + " exception malformed-reply fault " + row.kind;
       CHECK(talk.Do(std::string("reply ") + row.reply) == wanted);
       REQUIRE(talk.fault().has_value());
-      CHECK(talk.fault()->invalidates == !parity);
+      const bool is_of_form = row.kind != std::string("unasked-key") && row.what != std::string("@type-poll-ok-not");
+      CHECK(talk.fault()->invalidates == (!parity && !is_of_form));
       const std::string line = talk.ToldFault().substr(0, talk.ToldFault().find('\n'));
       CHECK(line == GoldenExcerpt(row.what));
     }

@@ -124,7 +124,7 @@ TEST_CASE("replies that are not the answer to their request") {
     CHECK(end.value.Dump() == FromJson(row.txn).Dump());
     REQUIRE(end.fault.has_value());
     CHECK(end.fault->kind == row.kind);
-    CHECK(end.fault->invalidates);
+    CHECK(end.fault->invalidates == (row.came[0] == '['));  // anything but a list is a mistake of form
     CHECK(Told(*end.fault).substr(0, Told(*end.fault).find('\n')) == Golden(row.what));
     CHECK(end.exception.Find("class")->AsString() == "malformed-reply");
     // As Maelstrom, the run is no worse for it; and there a register may hold anything.

@@ -5,6 +5,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/input_watch.h"
+#include "sim/clients/recovery.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/asked_test.h"
@@ -36,6 +37,10 @@ SweepEnd EndWithoutFaults(const RunConfig& config, const StoredRun& run, const S
     console.Print(FormatStart(config) +
                   FormatResults(run.record.config, run.result, summary, run.comparison, console.colour,
                                 {ShortNameOf(options.place.store, summary.store), "", "", run.picture}));
+  }
+  if (const auto reply = summary.coverage.warnings.find(kMalformedReply);
+      has_report && reply != summary.coverage.warnings.end()) {
+    console.Print(Concat("Warning: ", EscapeForTerminal(reply->second), ".\n"));
   }
   console.Print(AdviceFor(config, run, has_report));
   const SweepOutcome outcome = OutcomeOf(config, run);

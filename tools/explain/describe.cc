@@ -105,10 +105,13 @@ void Describe(const RunConfig& config, const std::string& directory, RunResult* 
   }
   result->text = LineOfFirstProblem(config, *result);
   for (const RunFinding& finding : result->simulation.findings) {
-    if (result->valid != Validity::kValid || !IsWarningOfPass(finding)) continue;
+    const bool is_reply = IsMalformedReply(finding);
+    if (!IsWarningOfPass(finding) || (result->valid != Validity::kValid && !is_reply)) continue;
     std::string text = InWords(finding, wording);
+    if (is_reply) text = Concat(InOneLine(text), " The reply was ", finding.facts.Find("received")->AsString());
     MaskerOf(config.secrets).Mask(&text);
-    result->simulation.coverage.warnings.try_emplace(finding.kind, Shortened(InOneLine(text), kLineColumns));
+    result->simulation.coverage.warnings.try_emplace(is_reply ? kMalformedReply : finding.kind,
+                                                     Shortened(InOneLine(text), kLineColumns));
   }
 }
 

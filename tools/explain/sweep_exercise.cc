@@ -298,13 +298,17 @@ std::string SweepExercise::Warning() const {
   return WarningOfOutages();
 }
 
+std::string SweepExercise::WarningOfKind(const std::string& kind) const {
+  if (!warnings_.contains(kind)) return "";
+  const WarnedSeeds& seeds = warnings_.at(kind);
+  return Concat("In seed ", seeds.first, seeds.count > 1 ? Concat(" and ", seeds.count - 1, " more") : "", ", ",
+                EscapeForTerminal(seeds.line), ".");
+}
+
 std::vector<std::string> SweepExercise::Warnings() const {
   constexpr uint64_t kMinAttempts = 10;
   std::vector<std::string> warnings;
-  for (const auto& [kind, seeds] : warnings_) {
-    warnings.push_back(Concat("In seed ", seeds.first, seeds.count > 1 ? Concat(" and ", seeds.count - 1, " more") : "",
-                              ", ", EscapeForTerminal(seeds.line), "."));
-  }
+  for (const auto& [kind, seeds] : warnings_) warnings.push_back(WarningOfKind(kind));
   for (const auto& [node, seen] : failovers_) {
     if (seen.dead.attempts < kMinAttempts || seen.silent.attempts < kMinAttempts) continue;
     const uint64_t dead = seen.dead.served * 100 / seen.dead.attempts;

@@ -38,6 +38,8 @@ class SweepExercise {
   std::string Warning() const;
   // That warning, and one for each thing that did not work in seeds that passed.
   std::vector<std::string> Warnings() const;
+  // `kind` is a key of Coverage::warnings. Empty if no seed had it.
+  std::string WarningOfKind(const std::string& kind) const;
   // The operations that succeeded in no seed, although faults had excused that in single seeds.
   std::vector<std::string> UntestedOperations() const;
   Json ToJson() const;

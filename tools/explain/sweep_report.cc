@@ -9,6 +9,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/clients/recovery.h"
 #include "tools/base/console.h"
 #include "tools/base/plural.h"
 #include "tools/base/xml.h"
@@ -148,6 +149,9 @@ std::string SweepReport::CoverageText() const {
   }
   if (const std::vector<std::string> unmet = coverage_.UnmetAssertions(); !unmet.empty()) {
     out += Concat("assertions never satisfied:\n  ", absl::StrJoin(unmet, "\n  "), "\n");
+  }
+  if (const std::string reply = coverage_.exercise().WarningOfKind(kMalformedReply); !has_passed && !reply.empty()) {
+    out += Concat("Warning: ", reply, "\n");
   }
   if (is_brief) return out + coverage_.exercise().ErrorLine();
   if (const std::string useless = coverage_.UselessCommands(); !useless.empty()) {

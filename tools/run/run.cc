@@ -11,6 +11,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/input_watch.h"
+#include "sim/clients/recovery.h"
 #include "sim/host/host.h"
 #include "sim/nodes/command_node.h"
 #include "sim/nodes/server_node.h"
@@ -331,6 +332,14 @@ void Report(const RunHost& run_host, const RunConfig& config, RunResult* result)
   result->call_digest = calls.Get().Hex();
 }
 
+// Maelstrom tolerates a malformed reply too, unless that kind of request has no success.
+void RejectUnservedRequests(const ReplyCensus& census, std::vector<RunFinding>* findings) {
+  for (RunFinding& finding : *findings) {
+    if (!IsMalformedReply(finding) || *finding.facts.Find("expected") == Json("error")) continue;
+    finding.invalidates |= census.IsBroken(finding.node, finding.facts.Find("request")->AsString());
+  }
+}
+
 RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const ReplyCensus* census,
                    const TestsOfCommand& tests) {
   RunResult result;
@@ -341,6 +350,7 @@ RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const R
     if (IsContainer(config.nodes, finding.node) && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
   }
   if (census != nullptr) result.extra_members = ExtraMembersOf(*census);
+  if (census != nullptr && config.parity.empty()) RejectUnservedRequests(*census, &result.simulation.findings);
   return result;
 }
 

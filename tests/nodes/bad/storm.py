@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Answers each message with its type and _ok, and forwards it to every node, which does the same."""
+"""Answers a read like a broadcast, and forwards each message to every node, which does the same."""
 import json
 import sys
 
@@ -11,7 +11,7 @@ for line in sys.stdin:
     else:
         for dest in node_ids:
             print(json.dumps({"src": node_id, "dest": dest, "body": body}))
-    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    reply = {"type": body["type"].replace("read", "broadcast") + "_ok", "in_reply_to": body["msg_id"]}
     if message["src"].startswith("c"):
         print(json.dumps({"src": node_id, "dest": message["src"], "body": reply}))
     sys.stdout.flush()

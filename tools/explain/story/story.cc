@@ -280,6 +280,9 @@ Story TellFinding(const RunFinding& finding, const Evidence& evidence) {
   if (const Json* race = finding.facts.Find("stderr"); finding.kind == "data-race" && race && race->is_string()) {
     story.printed = race->AsString();
   }
+  if (const Json* reply = finding.facts.Find("received"); reply != nullptr && reply->is_string()) {
+    story.stacks.push_back({"The reply:", {EscapeForTerminal(reply->AsString())}, true});
+  }
   story.assertion += AssertionIn(finding.facts);
   if (evidence.trace() != nullptr) {
     const uint32_t node = evidence.trace()->EndpointOf(finding.node);

@@ -89,6 +89,15 @@ void ShrinkFirstFailure(const SweepOptions& options, bool saves, const Console& 
   std::string saved;
   request.on_stored = [&](const ShrunkRun& shrunk) {
     end->shrunk = shrunk.directory;
+    // The report names the assumption, or shows that there is none.
+    const bool is_settled = shrunk.has_minimal_faults || !shrunk.has_optional_fault;
+    if (end->is_assumed && is_settled && end->failures.AsObject().size() == 1) end->assumptions.clear();
+    // A saved failure would keep failing after the user has accepted its assumption.
+    if (saves && end->is_assumed && shrunk.has_optional_fault) {
+      saved = Concat("If this is a bug, keep it: ", ProgramName(), " save ", EscapeForTerminal(ShellWord(end->shrunk)),
+                     " seeds/NAME.json\n");
+      return;
+    }
     saved = saves ? SaveAsRegressionTest(options, console, end)
                   : Concat("Replay: ", ProgramName(), " replay ", EscapeForTerminal(ShellWord(end->shrunk)), "\n");
   };
@@ -110,6 +119,7 @@ SweepEnd TakeSteps(const ResolvedSweep& sweep, bool takes_all_steps, const Conso
   end.known = known.files();
   if (options.shrink && end.status == ExitStatus::kInvalid && !end.first_invalid.empty())
     ShrinkFirstFailure(options, takes_all_steps, console, &end);
+  console.Print(end.assumptions);
   return end;
 }
 
@@ -126,8 +136,9 @@ ExitStatus RunSweep(CommandLine<SweepCommandOptions>& typed, const Console& cons
   SweepOptions& options = line->options;
   const bool takes_all_steps = typed.positional.empty() && !spec->origin.test.empty() && options.is_whole();
   options.shrink = options.shrink || takes_all_steps;
-  const absl::StatusOr<ResolvedSweep> sweep = ResolveSweep(*spec, options);
+  absl::StatusOr<ResolvedSweep> sweep = ResolveSweep(*spec, options);
   if (!sweep.ok()) return Refuse(sweep.status(), console);
+  sweep->stops_at_assumptions = !takes_all_steps || options.stop_after.has_value();
   for (const std::string& note : sweep->notes) console.Complain(note);
   CatchInterrupts();
   if (options.engine != "local") {

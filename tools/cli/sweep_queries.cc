@@ -53,7 +53,7 @@ ExitStatus CoverageTable(SweepDb& db, const Console& console) {
 ExitStatus Status(SweepDb& db, const Console& console) {
   const absl::StatusOr<SweepReport> report = ReportOf(db);
   if (!report.ok()) return Refuse(report.status(), console);
-  console.PrintLines(report->Summary());
+  console.PrintLines(report->Summary() + report->AssumptionsText(nullptr));
   return report->status();
 }
 

@@ -14,6 +14,7 @@
 #include "tools/base/plural.h"
 #include "tools/base/xml.h"
 #include "tools/explain/command_hints.h"
+#include "tools/explain/story/assumption_words.h"
 
 namespace gyre {
 namespace {
@@ -48,6 +49,10 @@ std::string WorkflowData(std::string_view text, bool property) {
 // " with --p-loss 0.05 (chosen by the sweep)"
 std::string With(const std::string& drawn) {
   return drawn.empty() ? "" : Concat(" with ", drawn, " (chosen by the sweep)");
+}
+
+std::string Assuming(const Assumptions& assumes) {
+  return assumes.empty() ? "" : Concat(" (the system assumes that ", InWords(assumes), ")");
 }
 
 // A short sweep needs more seeds first. If most seeds have pauses, the user has chosen a schedule.
@@ -87,12 +92,15 @@ void SweepReport::Add(const SweepOutcome& outcome) {
   if (is_new) {
     ++failures_;
     if (outcome.status == ExitStatus::kUnknown) ++unknown_;
+    if (!outcome.assumes.empty()) ++assumed_;
     status_ = Worst(status_, outcome.status);
   }
   if (failed) {
-    Group& group = (is_new ? groups_ : old_groups_)[GroupOf(outcome)];
+    Group& group = (is_new ? groups_ : old_groups_)[GroupKeyOf(outcome)];
     // Seeds end in any order; the smallest one speaks for its group, so that the summary does not depend on it.
     if (group.count++ == 0 || outcome.seed < group.first_seed.number) {
+      group.name = GroupOf(outcome);
+      if (is_new) group.assumes = outcome.assumes;
       group.first_seed = SeedOf(outcome);
       group.status = outcome.status;
       group.text = outcome.text;
@@ -108,12 +116,12 @@ void SweepReport::Add(const SweepOutcome& outcome) {
   redacted.status = outcome.status;
   redacted.summary.failure = WithoutOutput(outcome.summary.failure);
   cases_.push_back({SeedOf(outcome), outcome.status, outcome.summary.wall_seconds, EndOf(outcome).group,
-                    failed ? outcome.text : "", failed ? outcome.command : "", is_new,
+                    failed ? outcome.text + Assuming(outcome.assumes) : "", failed ? outcome.command : "", is_new,
                     EndOf(redacted).group});
 }
 
 uint64_t SweepReport::GroupSize(const SweepOutcome& outcome) const {
-  const auto found = groups_.find(GroupOf(outcome));
+  const auto found = groups_.find(GroupKeyOf(outcome));
   return found == groups_.end() ? 0 : found->second.count;
 }
 
@@ -130,14 +138,14 @@ std::string SweepReport::Progress() const {
 }
 
 std::string SweepReport::Announce(const SweepOutcome& outcome, bool gets_report) {
-  if (std::exchange(groups_.at(GroupOf(outcome)).is_announced, true)) return "";
+  if (std::exchange(groups_.at(GroupKeyOf(outcome)).is_announced, true)) return "";
   if (!gets_report) return FormatFailure(outcome);
   return Concat("seed ", ToString(SeedOf(outcome)), "  invalid  ", ShortName(GroupOf(outcome)), With(outcome.drawn),
                 "\n");
 }
 
 std::string SweepReport::CoverageText() const {
-  const bool has_passed = definite_failures() == 0;
+  const bool has_passed = bugs() == 0;
   // `gyre sweep status` announces nothing, and always has the tables.
   const auto is_announced = [](const auto& each) { return each.second.is_announced; };
   const bool is_brief = !has_passed && std::ranges::any_of(groups_, is_announced);
@@ -178,7 +186,9 @@ std::string SweepReport::Summary() const {
       "; ", doublechecked_, " rerun to check determinism\n");
   out += CoverageText();
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
-    for (const auto& [name, group] : *groups) {
+    for (const auto& [key, group] : *groups) {
+      const std::string& name = group.name;
+      if (!group.assumes.empty()) continue;
       if (group.is_announced && group.count > 1) {
         out += Concat("  ", ShortName(name), ", ", group.count, " seeds:", group.seeds,
                       group.count > kListedSeeds ? " ...\n" : "\n");
@@ -192,13 +202,26 @@ std::string SweepReport::Summary() const {
   return out + changes_.Summary();
 }
 
+std::string SweepReport::AssumptionsText(const RunConfig* test) const {
+  std::string out;
+  Assumptions all;
+  for (const auto& [key, group] : groups_) {
+    if (group.assumes.empty()) continue;
+    all.insert(all.end(), group.assumes.begin(), group.assumes.end());
+    absl::StrAppendFormat(&out, "\nThe system assumes that %s.\n  %s, %s, for example seed %s: %s\n    %s\n",
+                          InWords(group.assumes), ShortName(group.name), Counted(group.count, "seed"),
+                          ToString(group.first_seed), TextAfter(group.name, group.text), group.replay);
+  }
+  return all.empty() || test == nullptr ? out : Concat(out, "\n", HowToAccept(all, *test));
+}
+
 std::string SweepReport::GithubAnnotations(const std::string& workload) const {
   std::string out;
-  for (const auto& [name, group] : groups_) {
+  for (const auto& [key, group] : groups_) {
     const std::string title =
-        Concat("gyre ", workload, ": ", name, group.count > 1 ? Concat(" in ", group.count, " seeds") : "");
-    const std::string text =
-        Concat("seed ", ToString(group.first_seed), ": ", group.text, "\nReplay: ", group.command);
+        Concat("gyre ", workload, ": ", group.name, group.count > 1 ? Concat(" in ", group.count, " seeds") : "");
+    const std::string text = Concat("seed ", ToString(group.first_seed), ": ", group.text, Assuming(group.assumes),
+                                    "\nReplay: ", group.command);
     out += Concat(group.status == ExitStatus::kUnknown ? "::warning" : "::error", " title=", WorkflowData(title, true),
                   "::", WorkflowData(text, false), "\n");
   }
@@ -243,9 +266,9 @@ std::string SweepReport::JUnit(const std::string& workload, bool is_redacted) co
 std::string FormatFailure(const SweepOutcome& outcome) {
   const char* const word =
       outcome.against.has_value() ? NameOf(ChangeBetween(*outcome.against, EndOf(outcome))) : Word(outcome.status);
-  return absl::StrFormat("seed %s  %s  %s%s: %s\n  %s\n", ToString(SeedOf(outcome)), word,
-                         ShortName(GroupOf(outcome)), With(outcome.drawn),
-                         TextAfter(GroupOf(outcome), outcome.text), outcome.replay);
+  return absl::StrFormat("seed %s  %s  %s%s: %s%s\n  %s\n", ToString(SeedOf(outcome)), word,
+                         ShortName(GroupOf(outcome)), With(outcome.drawn), TextAfter(GroupOf(outcome), outcome.text),
+                         Assuming(outcome.assumes), outcome.replay);
 }
 
 }  // namespace gyre

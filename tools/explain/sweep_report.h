@@ -35,6 +35,8 @@ class SweepReport {
   uint64_t failures() const { return failures_; }
   // The same without the seeds whose verdict is unknown.
   uint64_t definite_failures() const { return failures_ - unknown_; }
+  // The same without the failures that need an optional fault.
+  uint64_t bugs() const { return definite_failures() - assumed_; }
   // New failures so far of the group that `outcome` is of.
   uint64_t GroupSize(const SweepOutcome& outcome) const;
   // The worst of the new failures; kValid at first.
@@ -46,6 +48,8 @@ class SweepReport {
   std::string Announce(const SweepOutcome& outcome, bool gets_report);
   // The lines at the end of a sweep.
   std::string Summary() const;
+  // The failures that need an optional fault, which Summary omits. Without `test`, it lacks the settings to change.
+  std::string AssumptionsText(const RunConfig* test) const;
   // GitHub's annotations: a line for each group of failures.
   std::string GithubAnnotations(const std::string& workload) const;
   // A JUnit report: a test case for each seed. REQUIRES: keep_all.
@@ -56,6 +60,8 @@ class SweepReport {
 
  private:
   struct Group {
+    std::string name;
+    Assumptions assumes;
     uint64_t count = 0;
     Seed first_seed;
     ExitStatus status = ExitStatus::kUnknown;
@@ -84,13 +90,14 @@ class SweepReport {
   uint64_t count_ = 0;
   uint64_t failures_ = 0;
   uint64_t unknown_ = 0;  // among those
+  uint64_t assumed_ = 0;  // likewise
   uint64_t doublechecked_ = 0;
   ExitStatus status_ = ExitStatus::kValid;
   SweepCoverage coverage_;
   std::set<std::string> unpaused_;
   std::optional<uint64_t> paused_seeds_;  // nullopt: no server has threads
   std::map<ExitStatus, uint64_t> by_status_;
-  std::map<std::string, Group> groups_;
+  std::map<std::string, Group> groups_;      // by GroupKeyOf
   std::map<std::string, Group> old_groups_;  // of failures that the old program has, too
   ChangedSeeds changes_;
   std::vector<Case> cases_;

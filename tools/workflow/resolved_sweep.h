@@ -22,6 +22,7 @@ struct ResolvedSweep {
   std::optional<OldVersion> old;  // of --against
   bool resumes = false;           // it starts where the last sweep of the same program ended
   std::vector<std::string> notes;
+  bool stops_at_assumptions = true;  // they count for `options.stop_after`
 };
 
 // Runs --prepare, reads the test's files, and runs its setups. Errors are one sentence.

@@ -12,6 +12,7 @@
 #include "tools/explain/describe.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/told_run.h"
+#include "tools/run/assumption.h"
 #include "tools/run/run_files.h"
 #include "tools/search/pauses.h"
 #include "tools/store/store.h"
@@ -85,6 +86,8 @@ absl::StatusOr<ShrunkRun> ShrinkStored(const std::string& place, const Recorded&
   ShrunkRun shrunk = {.before = shrinker.original_size(),
                       .after = shrinker.size(),
                       .is_finished = shrinker.is_finished(),
+                      .has_optional_fault = !AssumptionsBrokenBy(shrinker.best()).empty(),
+                      .has_minimal_faults = shrinker.has_minimal_faults,
                       .search_error = trials.failure(),
                       .runs = trials.runs(),
                       .seconds = std::chrono::duration<double>(Trials::Clock::now() - start).count(),

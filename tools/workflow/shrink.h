@@ -17,7 +17,9 @@ struct ShrunkRun {
   RunSize before;
   RunSize after;
   bool is_finished = false;
-  absl::Status search_error;  // ended the search early
+  bool has_optional_fault = false;  // afterward
+  bool has_minimal_faults = false;  // as in Shrinker
+  absl::Status search_error;        // ended the search early
   uint64_t runs = 0;
   double seconds = 0;  // of real time
   std::vector<PassTally> passes;

@@ -42,6 +42,7 @@
 #include "tools/store/store.h"
 #include "tools/trace/recorder.h"
 #include "tools/workflow/coverage_file.h"
+#include "tools/workflow/needed_assumptions.h"
 #include "tools/workflow/stored_run.h"
 #include "tools/workflow/sweep_subject.h"
 
@@ -56,10 +57,18 @@ constexpr uint64_t kManySeeds = 1000;  // before their number an hour says somet
 
 constexpr size_t kMostHeldBack = 100;  // blocks of seeds that have ended before an earlier one
 
+enum class Gravity : uint8_t { kBug, kAssumption, kNoVerdict };
+
+Gravity GravityOf(const SweepOutcome& outcome) {
+  if (outcome.summary.valid != Validity::kInvalid) return Gravity::kNoVerdict;
+  return outcome.assumes.empty() ? Gravity::kBug : Gravity::kAssumption;
+}
+
 class Sweep {
  public:
   Sweep(const ResolvedSweep& sweep, const KnownFailures& known, const Console& console)
       : options_(sweep.options),
+        stops_at_assumptions_(sweep.stops_at_assumptions),
         test_(sweep.test),
         known_(known),
         old_(sweep.old),
@@ -145,6 +154,7 @@ class Sweep {
       outcome.summary.is_varied = test_.varies();  // earlier releases did not record it
       if (IsFailure(outcome)) outcome.command = ShellCommand(RunOf(outcome.seed));
       MarkKnown(&outcome);
+      if (outcome.status == ExitStatus::kInvalid) settled_.Add(GroupOf(outcome), outcome.assumes);
       report_.Add(outcome);
       if (IsNewFailure(outcome)) end_.AddFailure(outcome);
       Record(outcome);
@@ -172,7 +182,8 @@ class Sweep {
   }
 
   bool EnoughFailures() const {
-    return options_.stop_after.has_value() && report_.definite_failures() - known_count_ >= *options_.stop_after;
+    const uint64_t count = stops_at_assumptions_ ? report_.definite_failures() : report_.bugs();
+    return options_.stop_after.has_value() && count - known_count_ >= *options_.stop_after;
   }
 
   void MarkKnown(SweepOutcome* outcome) {
@@ -180,6 +191,7 @@ class Sweep {
       outcome->saved_as = known_.FileOf(outcome->summary);
     if (outcome->saved_as.empty()) return;
     outcome->replay = Concat(ProgramName(), " replay ", EscapeForTerminal(ShellWord(outcome->saved_as)));
+    outcome->assumes.clear();
     ++known_count_;
   }
 
@@ -253,6 +265,8 @@ class Sweep {
     return Json::ObjectOf(
                {{"status", static_cast<int>(run->status)},
                 {"against", *against},
+                {"broken", ToJson(AssumptionsBrokenBy(run->record.config))},
+                {"assumes", ToJson(TestAssumptions(*run, core))},
                 {"start", StartAdvice::FactsOf(run->result)},
                 {"lines", NewLines(lines_, lines)},
                 {"hint", has_passed ? "" : HintFor(run->record.config, run->result, options.surroundings.directory)},
@@ -261,6 +275,28 @@ class Sweep {
                 {"read", UsersFilesOf(run->record.manifest, Project(config.project))},
                 {"files", std::string(run->files.message())}})
         .Dump();
+  }
+
+  // In the child. The parent decides again in the order of seeds, so the result does not depend on the number of jobs.
+  Assumptions TestAssumptions(const StoredRun& run, int core) const {
+    const RunRecord& record = run.record;
+    if (run.status != ExitStatus::kInvalid || !known_.FileOf(record.result).empty() ||
+        settled_.Find(NameOf(record.result.failure), AssumptionsBrokenBy(record.config)).has_value()) {
+      return {};
+    }
+    return FindNeededAssumptions(record.config, record.result.failure, [&](const RunConfig& config) {
+      RunSurroundings surroundings;
+      surroundings.core = core;
+      const absl::StatusOr<RunResult> result = Run(config, surroundings);
+      return result.ok() ? std::optional(Summarize(config, *result)) : std::nullopt;
+    });
+  }
+
+  void Settle(const Json& line, SweepOutcome* outcome) {
+    const std::string group = GroupOf(*outcome);
+    const std::optional<Assumptions> settled = settled_.Find(group, AssumptionsFromJson(line.Find("broken")));
+    outcome->assumes = settled.value_or(AssumptionsFromJson(line.Find("assumes")));
+    if (!settled.has_value()) settled_.Add(group, outcome->assumes);
   }
 
   // In the child: how the run ends with the old program, under the same faults; null if there is no old program.
@@ -341,6 +377,7 @@ class Sweep {
     if (hint.empty()) hint = json->Find("hint")->AsString();
     const std::string& difference = json->Find("difference")->AsString();
     outcome->text = outcome->status == ExitStatus::kNotReproduced ? FirstLines(difference) : outcome->summary.text;
+    if (outcome->status == ExitStatus::kInvalid) Settle(*json, outcome);
     MarkKnown(outcome);
     if (!outcome->saved_as.empty()) return absl::OkStatus();
     const std::string& files = json->Find("files")->AsString();
@@ -364,7 +401,7 @@ class Sweep {
     const absl::StatusOr<std::string> path = entry.Commit(outcome->seed);
     if (!path.ok()) return StopStoring(path.status());
     outcome->summary.store = *path;
-    const std::pair rank(outcome->summary.valid != Validity::kInvalid, outcome->seed);
+    const std::pair rank(GravityOf(*outcome), outcome->seed);
     if (!first_stored_.has_value() || rank < first_stored_->first) first_stored_ = {rank, *path};
     outcome->replay = HowToReplay(RunOf(outcome->seed), outcome->summary);
   }
@@ -410,7 +447,7 @@ class Sweep {
     if (IsNewFailure(outcome)) {
       end_.AddFailure(outcome);
       const bool gets_report = options_.shrink && report_.status() == ExitStatus::kInvalid && first_stored_ &&
-                               first_stored_->first == std::pair(false, outcome.seed);
+                               first_stored_->first == std::pair(Gravity::kBug, outcome.seed);
       if (outcome.saved_as.empty()) console_.Print(report_.Announce(outcome, gets_report));
     }
     if (bookmark_.has_value()) bookmark_->Add(outcome);
@@ -442,7 +479,8 @@ class Sweep {
   void PointToFirstFailure() {
     const std::string& store = options_.place.store;
     if (!first_stored_.has_value() || options_.batch.has_value()) return;
-    if (!first_stored_->first.first) end_.first_invalid = first_stored_->second;
+    if (first_stored_->first.first != Gravity::kNoVerdict) end_.first_invalid = first_stored_->second;
+    end_.is_assumed = first_stored_->first.first == Gravity::kAssumption;
     PointLatest(store, first_stored_->second).IgnoreError();
     if (options_.shrink && !end_.first_invalid.empty()) return;
     const std::string seed = ToString(Seed{first_stored_->first.second, test_.varies()});
@@ -486,6 +524,7 @@ class Sweep {
       status = Worst(status, StatusOfInterrupt());
     }
     console_.Print(report_.Summary());
+    end_.assumptions = report_.AssumptionsText(&test_.config());
     if (absl::Status written = ReportLines(lines_, test_.config(), options_.coverage, console_); !written.ok()) {
       status = Worst(status, Refuse(written));
     }
@@ -511,7 +550,9 @@ class Sweep {
 
   SweepOptions options_;
   bool lacks_time_ = false;  // the time budget left seeds out
+  const bool stops_at_assumptions_;
   const ResolvedTest& test_;
+  SettledFailures settled_;
   const KnownFailures& known_;
   uint64_t known_count_ = 0;  // of seeds with a known failure
   std::optional<SweepBookmark> bookmark_;
@@ -528,8 +569,8 @@ class Sweep {
   SweepReport report_;
   SweepEnd end_;
   LineReport lines_{!options_.coverage.empty()};
-  // The first failure: whether it is not invalid, its seed, and its directory.
-  std::optional<std::pair<std::pair<bool, uint64_t>, std::string>> first_stored_;
+  // The first of the gravest failures: its seed, and its directory.
+  std::optional<std::pair<std::pair<Gravity, uint64_t>, std::string>> first_stored_;
   std::map<uint64_t, Place> places_;  // of the runs under way, by seed
   std::map<uint64_t, WorkerPool::Ended> ended_;  // by seed, as long as an earlier one still runs
   std::string hint_;  // of the first failure that has one

@@ -21,7 +21,7 @@ Json TextOrNull(const std::string& text) { return text.empty() ? Json() : Json(t
 
 void SweepEnd::AddFailure(const SweepOutcome& outcome) {
   has_new_bug = has_new_bug || (outcome.status == ExitStatus::kInvalid && outcome.saved_as.empty());
-  const std::string group = GroupOf(outcome);
+  const std::string group = GroupKeyOf(outcome);
   const Json* known = failures.Find(group);
   Json failure = known != nullptr ? *known
                                   : Json::ObjectOf({{"group", EndOf(outcome).group},
@@ -30,6 +30,7 @@ void SweepEnd::AddFailure(const SweepOutcome& outcome) {
                                                     {"seed", ToString(SeedOf(outcome))},
                                                     {"status", static_cast<int>(outcome.status)},
                                                     {"text", outcome.text},
+                                                    {"assumes", ToJson(outcome.assumes)},
                                                     {"known", TextOrNull(outcome.saved_as)},
                                                     {"store", TextOrNull(outcome.summary.store)}});
   failure.Set("count", failure.Find("count")->AsInt() + 1);

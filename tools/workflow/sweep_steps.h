@@ -21,6 +21,8 @@ struct SweepEnd {
   Json exercised = {};             // the content of --exercised
   bool has_new_bug = false;        // an invalid run that no seed file has; it may not be stored
   std::string first_invalid = {};  // a run directory
+  bool is_assumed = false;         // that run fails only because of an optional fault
+  std::string assumptions = {};    // the last lines of the output
   std::string shrunk = {};         // a run directory
   std::string seed_file = {};
   std::vector<std::string> known = {};  // seed files that still fail

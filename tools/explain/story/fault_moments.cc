@@ -71,6 +71,25 @@ std::string NoteOnFaults(size_t count, bool is_crossed, bool is_shrunk, const Ru
   return Concat(note, " ", shrink, " will tell ", count == 1 ? "whether it is needed." : "which are needed.");
 }
 
+// The shrinker has also made each jump about as small as the failure allows.
+Assumptions AssumptionsOf(const Evidence& evidence, bool is_shrunk, const Story& story) {
+  RunConfig needed = evidence.config();
+  std::erase_if(needed.faults, [&](const Fault& fault) {
+    return std::ranges::none_of(story.needed_faults, [&](size_t i) {
+      return evidence.faults()[i].fault.at == fault.at && evidence.faults()[i].fault.f == fault.f;
+    });
+  });
+  if (!is_shrunk) needed.start_crash.clear();
+  Assumptions assumptions = AssumptionsBrokenBy(needed);
+  for (Assumption& each : assumptions) {
+    // Half of the jump leaves room for the precision of the shrinker.
+    if (const std::vector<int64_t> limits = LimitsBelow(each.jump_ns / 2); is_shrunk && !limits.empty()) {
+      each.limit_ns = limits[0];
+    }
+  }
+  return assumptions;
+}
+
 }  // namespace
 
 Moment MomentOfFault(const FaultSpan& span) {
@@ -109,6 +128,7 @@ void AddFaultMoments(const Evidence& evidence, bool is_shrunk, Story* story) {
     if (is_shrunk || was_removed || without == FaultNeed::kPasses) story->needed_faults.push_back(i);
     if (story->crossed.contains(i) && without != FaultNeed::kFails) crossed.push_back(&fault);
   }
+  story->assumes = AssumptionsOf(evidence, is_shrunk, *story);
   // A cause has its own moments.
   if (!is_shrunk && story->cause.has_value() && story->cause->blame.has_value()) return;
   for (const size_t i : story->needed_faults) needed.push_back(&evidence.faults()[i]);

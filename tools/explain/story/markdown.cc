@@ -15,6 +15,7 @@
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
 #include "tools/base/wrap.h"
+#include "tools/explain/story/assumption_words.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/follow_requests.h"
 #include "tools/explain/story/pause_story.h"
@@ -178,6 +179,10 @@ std::string HeadOf(const Story& story, const Evidence& evidence, const HeadLimit
     text += Concat("**", cause.label, ":** ", sentence(cause.why), limits.is_short() ? "" : sentence(cause.evidence));
   }
   const RunConfig& config = evidence.config();
+  if (!story.assumes.empty()) {
+    text += Concat("**Assumption:** The system assumes that ", EscapeForMarkdown(InWords(story.assumes)), ". ",
+                   HowToAccept(story.assumes, config), "\n");
+  }
   text += Concat("Workload ", config.workload, ", ", Counted(ServerNames(config.nodes).size(), "node"), ", seed ",
                  ToString(SeedOf(config)), ": ", story.kind, ".\n\n", MomentsInMarkdown(story));
   if (!story.faults_note.empty() && !limits.is_short()) text += Concat(story.faults_note, "\n\n");

@@ -16,6 +16,7 @@
 #include "tools/explain/story/possible_values.h"
 #include "tools/explain/story/request_trace.h"
 #include "tools/explain/words/marked_text.h"
+#include "tools/run/assumption.h"
 #include "tools/search/cause/cause.h"
 
 namespace gyre {
@@ -72,6 +73,7 @@ struct Story {
   std::set<size_t> crossed;            // of the evidence's faults: those that broke the path of the failing value
   std::string faults_note;             // Markdown: how to learn which faults are needed; may be empty
   std::vector<size_t> needed_faults;   // of the evidence's faults
+  Assumptions assumes;                 // that the needed faults break
   std::vector<EvidenceBlock> stacks;
   bool has_crash_stack = false;
   uint32_t first_dying_line = UINT32_MAX;  // of the evidence's log: a dead node's error, which its crash report follows

@@ -70,6 +70,7 @@ absl::StatusOr<SweepOutcome> OutcomeFromLine(std::string_view line) {
   const Json* replay = json->Find("replay");
   if (replay != nullptr && replay->is_string()) outcome.replay = replay->AsString();
   outcome.against = SeedEndFromJson(json->Find("against"));
+  outcome.assumes = AssumptionsFromJson(json->Find("assumes"));
   if (const Json* files = json->Find("files")) outcome.files = *files;
   return outcome;
 }

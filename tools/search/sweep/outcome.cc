@@ -10,6 +10,10 @@ std::string GroupOf(const SweepOutcome& outcome) {
   return NameOf(summary.failure);
 }
 
+std::string GroupKeyOf(const SweepOutcome& outcome) {
+  return GroupOf(outcome) + (outcome.assumes.empty() ? "" : ToJson(outcome.assumes).Dump());
+}
+
 SeedEnd EndOf(const SweepOutcome& outcome) {
   if (outcome.status == ExitStatus::kInvalid && !outcome.summary.failure.subject.empty())
     return {outcome.status, NameOf(WithoutSubject(outcome.summary.failure))};
@@ -25,6 +29,7 @@ std::string ToJsonLine(const SweepOutcome& outcome) {
   if (IsFailure(outcome)) json.Set("replay", outcome.replay);
   if (outcome.status == ExitStatus::kBug) json.Set("text", outcome.text);
   if (outcome.against.has_value()) json.Set("against", ToJson(*outcome.against));
+  if (!outcome.assumes.empty()) json.Set("assumes", ToJson(outcome.assumes));
   if (!outcome.files.is_null()) json.Set("files", outcome.files);
   return json.Dump() + "\n";
 }

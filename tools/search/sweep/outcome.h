@@ -8,6 +8,7 @@
 #include "sim/rules.h"
 #include "tools/base/exit_status.h"
 #include "tools/base/option.h"
+#include "tools/run/assumption.h"
 #include "tools/run/summary.h"
 #include "tools/search/sweep/baseline.h"
 
@@ -38,12 +39,15 @@ struct SweepOutcome {
   std::optional<SeedEnd> against;  // with the old program
   Json files = {};                 // files that no earlier seed read (read_files.h), or null
   std::string saved_as = {};       // the seed file that already has the failure
+  Assumptions assumes = {};        // with which the seed does not fail; empty for a bug
 };
 inline Seed SeedOf(const SweepOutcome& outcome) { return {outcome.seed, outcome.summary.is_varied}; }
 
 // The group of a failure: its anomaly's kind with the site of the crash if it is one, "not-reproduced" or
 // "internal-error".
 std::string GroupOf(const SweepOutcome& outcome);
+// A failure that needs an optional fault is kept apart from a bug of the same group.
+std::string GroupKeyOf(const SweepOutcome& outcome);
 inline bool IsFailure(const SweepOutcome& outcome) { return outcome.status != ExitStatus::kValid; }
 // Its group lacks the subject, like the groups in reports for scripts.
 SeedEnd EndOf(const SweepOutcome& outcome);

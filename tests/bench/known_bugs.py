@@ -79,6 +79,7 @@ CONTROLS = [
     leases("fixed/leases", ""),
     sessions("fixed/sessions", ""),
     *(example(name)._replace(name=f"fixed/{name}", package=package) for name, package in FIXED_PACKAGES.items()),
+    *(Bug(f"ordinary/{name}", name, sources="tests/bench/ordinary") for name in ("postgresql", "nginx", "redis", "sqlite", "dns-cache")),
 ]
 
 

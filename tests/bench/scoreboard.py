@@ -4,6 +4,9 @@
 Install the systems first: workloads/adapters/install clusters etcd leveldb nats patroni prometheus pysyncobj redis zookeeper
 Consul must be in /usr/local/bin. Each example's README says what the example needs. A system that cannot start is
 counted as "not run".
+
+A trial ends like a bare `gyre sweep`: at its first failure that does not need an optional fault. A trial that ends at
+another failure than its bug has missed the bug.
 """
 
 from __future__ import annotations
@@ -19,10 +22,12 @@ import tempfile
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from time import monotonic
+from time import monotonic, sleep
 from typing import Any
 
 from known_bugs import BUGS, CONTROLS, Bug, prepare, rare_bugs
+
+TIMED_OUT = 124  # the status of `timeout`
 
 
 def template_options(gyre: str, bug: Bug) -> list[str]:
@@ -38,32 +43,50 @@ def template_options(gyre: str, bug: Bug) -> list[str]:
 
 def outcome_of(bug: Bug, runs: list[dict[str, Any]]) -> tuple[str, str]:
     """The column that a trial counts in, and the failure's text."""
-    failure = next((f"{run['anomaly']}: {run['text']}" for run in runs if run["valid"] is False), "")
+    failures = [(f"{run['anomaly']}: {run['text']}", "assumes" in run) for run in runs if run["valid"] is False]
+    reported = next((text for text, is_assumed in failures if not is_assumed), "")
     if bug in CONTROLS:
-        return "false alarm" if failure else "passed" if any(run["valid"] is True for run in runs) else "no verdict", failure
-    return "missed" if not failure else "found" if re.search(bug.symptom, failure) else "other failure", failure
+        return "false alarm" if reported else "passed" if any(run["valid"] is True for run in runs) else "no verdict", reported
+    found = next((text for text, _ in failures if re.search(bug.symptom, text)), "")
+    return "found" if found else "missed", found or reported
 
 
-def run_trial(command: list[str], bug: Bug, project: Path, first: int) -> str:
-    """Prints one row, and returns its outcome."""
+def follow_sweep(command: list[str], project: Path, bug: Bug, out: Path) -> tuple[list[dict[str, Any]], str]:
+    """Returns the results up to the end of the trial, and the output."""
+    with tempfile.TemporaryFile("w+") as output:
+        with subprocess.Popen(command, cwd=project, env={**os.environ, "BUG": bug.planted}, stdout=output, stderr=output) as sweep:
+            while True:
+                is_over = sweep.poll() is not None
+                runs = [json.loads(line) for line in out.read_text().split("\n")[:-1]]
+                if is_over or outcome_of(bug, runs)[1]:
+                    break
+                sleep(0.2)
+            sweep.terminate()
+        output.seek(0)
+        return runs, "" if sweep.returncode == TIMED_OUT else output.read()
+
+
+def run_trial(command: list[str], bug: Bug, project: Path, first: int) -> list[str]:
+    """Prints one row, and returns the columns that it counts in."""
     with tempfile.NamedTemporaryFile("r") as out:
         start = monotonic()
-        done = subprocess.run([*command, "--seeds", f"{first}-{first + 999}", "--out", out.name, *shlex.split(bug.options)],
-                              cwd=project, env={**os.environ, "BUG": bug.planted}, capture_output=True, text=True, check=False)
-        runs = [json.loads(line) for line in Path(out.name).read_text().splitlines()]
+        runs, output = follow_sweep([*command, "--seeds", f"{first}-{first + 999}", "--out", out.name, *shlex.split(bug.options)],
+                                    project, bug, Path(out.name))
     outcome, text = outcome_of(bug, runs)
-    if not runs and done.returncode != 124:  # the status of `timeout`
-        outcome, text = "not run", " ".join((done.stderr + done.stdout).split())
+    if not runs and output:
+        outcome, text = "not run", " ".join(output.split())
+    assumed = sorted({f"{each['fault']} {each['node']}" for run in runs for each in run.get("assumes", [])})
+    warned = sorted({kind for run in runs for kind in run.get("coverage", {}).get("warnings", {})})
     unknown = sum(run["valid"] == "unknown" for run in runs)
-    print(f"{bug.name:24} {first:5} {monotonic() - start:5.1f} s {len(runs):4} seeds {unknown:3} unknown  {outcome:13} {text[:140]!r}",
-          flush=True)
-    return outcome
+    print(f"{bug.name:24} {first:5} {monotonic() - start:5.1f} s {len(runs):4} seeds {unknown:3} unknown  {outcome:11} {text[:140]!r}",
+          *(f"assumes: {each}" for each in assumed), *(f"warns: {each}" for each in warned), flush=True)
+    return [outcome, *["assumptions"] * len(assumed), *["warnings"] * len(warned)]
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("gyre", type=lambda path: os.path.abspath(str(path)))
-    parser.add_argument("names", nargs="*", help="rows, or the groups real, planted, example, serial, fixed and rare (default: all but rare)")
+    parser.add_argument("names", nargs="*", help="rows, or the groups real, planted, example, serial, fixed, ordinary and rare (default: all but rare)")
     parser.add_argument("--budget", default="60", metavar="SECONDS", help="for each trial, on one CPU (default: 60)")
     parser.add_argument("--first-seeds", default="1,1001,2001", help="one for each trial (default: 1,1001,2001)")
     parser.add_argument("--options", default="", help="more options for each sweep")
@@ -77,12 +100,12 @@ def main() -> None:
         cpus.put(cpu)
 
     # A trial has one CPU, so its real time is an upper bound of its CPU time.
-    def on_free_cpu(bug: Bug, project: Path, first: int) -> str:
+    def on_free_cpu(bug: Bug, project: Path, first: int) -> list[str]:
         options = ([] if bug.name.startswith("rare/") else template_options(args.gyre, bug)) + shlex.split(args.options)
         cpu = cpus.get()
         try:
-            return run_trial(["taskset", "-c", str(cpu), "timeout", args.budget, args.gyre, "sweep", "--stop-after", "1", "--jobs", "1",
-                              *options], bug, project, first)
+            return run_trial(["taskset", "-c", str(cpu), "timeout", args.budget, args.gyre, "sweep", "--jobs", "1", *options],
+                             bug, project, first)
         finally:
             cpus.put(cpu)
 
@@ -91,7 +114,8 @@ def main() -> None:
         scratch.mkdir(exist_ok=True)
         projects = {bug: prepare(args.gyre, bug, scratch) for bug in bugs}
         trials = [pool.submit(on_free_cpu, bug, projects[bug], int(first)) for first in args.first_seeds.split(",") for bug in bugs]
-        print("Total:", ", ".join(f"{count} {outcome}" for outcome, count in Counter(trial.result() for trial in trials).most_common()))
+        totals = Counter(column for trial in trials for column in trial.result())
+        print("Total:", ", ".join(f"{count} {column}" for column, count in totals.most_common()))
 
 
 if __name__ == "__main__":

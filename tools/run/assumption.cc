@@ -97,7 +97,7 @@ std::vector<int64_t> LimitsBelow(int64_t jump_ns) {
 
 Json ToJson(const Assumptions& assumptions) {
   Json::Array list;
-  for (Assumption each : assumptions) list.push_back(EncodeFields(each));
+  for (const Assumption& each : assumptions) list.push_back(EncodeFields(each));
   return list;
 }
 

@@ -28,7 +28,8 @@ NodeExamination Servers::Examine(uint32_t node, bool is_last, Instant now) {
           .unread_lines = is_long_unread ? progress.lines_unread : 0,
           .last_read = server.clock.ToTrue(progress.last_read),
           .abandoned = traffic_.AbandonedAt(node),
-          .cut_off = traffic_.CutOffAt(node)};
+          .cut_off = traffic_.CutOffAt(node),
+          .longest_wait = traffic_.LongestWaitAt(node)};
 }
 
 Json Servers::LogFacts(uint32_t node) {

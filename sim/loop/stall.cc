@@ -19,6 +19,7 @@ constexpr Duration kLongWithoutReading = Seconds(4);  // a request times out aft
 constexpr Duration kLogDelay = Milliseconds(200);     // between an error and the end of its trace
 constexpr size_t kMinPile = 4;
 constexpr uint64_t kMinAbandoned = 3;  // a client may leave before the end of a long poll
+constexpr Duration kLongestPoll = Seconds(60);
 constexpr size_t kMaxStacks = 6;
 constexpr size_t kMaxFramesOfStack = 6;
 
@@ -234,6 +235,7 @@ bool HasLongTimer(const NodeExamination& examined) {
 
 bool IgnoresConnections(const NodeExamination& examined) {
   if (examined.inspection.unaccepted > 0 || examined.abandoned >= kMinAbandoned) return true;
+  if (examined.longest_wait > kLongestPoll) return true;
   // A keepalive probe to a client that has left causes a reset. The handlers then show whether they have returned.
   const ThreadList handlers = ThreadsInUsersCode(examined);
   return examined.abandoned + examined.cut_off >= kMinAbandoned &&

@@ -22,8 +22,9 @@ struct NodeExamination {
   std::vector<RepeatedError> errors;
   uint64_t unread_lines = 0;  // of stdin
   Instant last_read;
-  uint64_t abandoned = 0;  // requests that clients have given up since its last response
-  uint64_t cut_off = 0;    // more of those, to which it may have responded after a reset
+  uint64_t abandoned = 0;      // requests that clients have given up since its last response
+  uint64_t cut_off = 0;        // more of those, to which it may have responded after a reset
+  Duration longest_wait = {};  // of a client, before it gave up
 };
 
 struct Stall {

@@ -68,8 +68,14 @@ void TrafficWatch::OnArrival(const Packet& packet, Instant now) {
   Arrive(packet.dest, IsWatched(packet.src) ? KindOfPacket(packet) : 0);
   if (packet.kind == Packet::Kind::kRefuse) reconnects_[{packet.dest, packet.src}].refused = now;
   if (packet.connection.initiator != packet.src) return;
-  if (packet.kind == Packet::Kind::kAck || HasData(packet)) node.ignores_request = true;
-  if (packet.kind == Packet::Kind::kFin && node.ignores_request) ++node.abandoned;
+  if (packet.kind == Packet::Kind::kAck || HasData(packet)) {
+    node.ignores_request = true;
+    node.last_request = now;
+  }
+  if (packet.kind == Packet::Kind::kFin && node.ignores_request) {
+    ++node.abandoned;
+    node.longest_wait = std::max(node.longest_wait, now - node.last_request);
+  }
   if (packet.kind == Packet::Kind::kReset) node.cut_off += std::exchange(node.abandoned, 0);
 }
 
@@ -87,6 +93,7 @@ void TrafficWatch::OnSend(const Packet& packet, Instant now) {
   if (is_response && packet.connection.initiator == packet.dest) {
     node.ignores_request = false;
     node.abandoned = node.cut_off = 0;
+    node.longest_wait = Duration();
     node.last_response = now;
   }
   const auto link = packet.kind == Packet::Kind::kSyn ? reconnects_.find({packet.src, packet.dest}) : reconnects_.end();

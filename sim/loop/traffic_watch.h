@@ -63,6 +63,8 @@ class TrafficWatch {
   uint64_t AbandonedAt(uint32_t node) const { return nodes_[node].abandoned; }
   // The abandoned requests that a reset has followed, and that AbandonedAt omits. A late response would be invisible.
   uint64_t CutOffAt(uint32_t node) const { return nodes_[node].cut_off; }
+  // The longest time for which a client waited before it abandoned such a request.
+  Duration LongestWaitAt(uint32_t node) const { return nodes_[node].longest_wait; }
   void OnStart(uint32_t node) { nodes_[node] = {nodes_[node].is_watched}; }
   Instant LastResponseOf(uint32_t node) const { return nodes_[node].last_response; }
 
@@ -79,6 +81,8 @@ class TrafficWatch {
     bool ignores_request = false;
     uint64_t abandoned = 0;
     uint64_t cut_off = 0;
+    Instant last_request = {};
+    Duration longest_wait = {};
     Instant last_response = {};
   };
   struct Sampled {

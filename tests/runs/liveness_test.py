@@ -147,18 +147,18 @@ while True:
     delay = int(sys.argv[1])
 """
     TOLERANT_TEST = """#!/usr/bin/python3 -BS
-import select, socket
-for _ in range(5):
+import select, socket, sys
+for _ in range(int(sys.argv[1])):
     with socket.create_connection(("n0", 7000)) as link:
         link.send(b"?")
-        select.select([link], [], [], 0.5)
+        select.select([link], [], [], float(sys.argv[2]))
 """
 
-    def test_a_keepalive_probe_does_not_hide_handlers_that_hang(self):
+    def test_handlers_that_hang_are_never_valid(self):
         self.write("server.py", self.SERVER, 0o755)
         self.write("test.py", self.TOLERANT_TEST, 0o755)
-        for delay, status in (3600, 2), (20, 0):
-            self.gyre("test", "--serve", f"./server.py {delay}", "--client", "./test.py", "--seed", 1, status=status)
+        for delay, requests, status in (3600, "5 0.5", 2), (20, "5 0.5", 0), (3600, "2 70", 2), (3600, "2 30", 0):
+            self.gyre("test", "--serve", f"./server.py {delay}", "--client", f"./test.py {requests}", "--seed", 1, status=status)
 
 
 class Warnings(LivenessCase):

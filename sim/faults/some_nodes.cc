@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 
 namespace gyre {
 namespace {
@@ -76,6 +77,12 @@ bool AreNames(const Json* json, const std::vector<std::string>& nodes) {
 
 std::string ProblemWithNodes(const Fault& fault, const std::vector<std::string>& nodes) {
   return AreNames(fault.details.Find(kNodes), nodes) ? "" : "needs \"nodes\", a list of the run's nodes";
+}
+
+// A fault file may have a comment in a field of any name.
+bool IdlesClients(const Fault& fault) {
+  const Json* clients = fault.details.Find(kClients);
+  return fault.f == act_name::kPause && clients != nullptr && !clients->is_string();
 }
 
 std::vector<std::string> NamesIn(const Fault& fault) {

@@ -43,7 +43,7 @@ std::string NodesInWords(const Fault& fault);
 
 // A pause with this field has no nodes.
 inline constexpr char kClients[] = "clients";
-inline bool IdlesClients(const Fault& fault) { return fault.details.Find(kClients) != nullptr; }
+bool IdlesClients(const Fault& fault);
 
 std::vector<std::string> NamesIn(const Fault& fault);
 // Names in a JSON array, each of `nodes`; false if there is anything else.

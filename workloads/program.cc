@@ -26,6 +26,11 @@ constexpr size_t kPipeBytes = 64 << 10;
 constexpr size_t kShownOutputBytes = 3000;
 constexpr size_t kMaxResponseBytes = 64u << 20;
 constexpr uint64_t kMaxQuestions = 100'000;  // for one request
+constexpr size_t kMaxLabelBytes = 200;
+constexpr size_t kEventBytesPerLimit = 16u << 20;  // each such part of the events extends the time limit once more
+
+// A library rejects check_events without the second field, because an earlier gyre would never call that method.
+Json DescribeRequest() { return Json::ObjectOf({{"type", "describe"}, {"has_events", true}}); }
 
 pid_t StartWorkload(const Program& program, const std::string& directory, int socket, int output,
                     const std::function<void()>& before_exec) {
@@ -46,9 +51,10 @@ pid_t StartWorkload(const Program& program, const std::string& directory, int so
                                        .before_exec = before_exec});
 }
 
-absl::Status BadDescription(std::string_view field, std::string_view expected, const Json& value) {
+absl::Status BadDescription(std::string_view field, std::string_view expected, const Json& value,
+                            const char* role = "workload") {
   return absl::InvalidArgumentError(
-      Concat("The workload's ", field, " must be ", expected, ", but is ", Quoted(value), "."));
+      Concat("The ", role, "'s ", field, " must be ", expected, ", but is ", Quoted(value), "."));
 }
 
 bool IsListOfStrings(const Json& list) {
@@ -113,8 +119,9 @@ absl::Status CheckUserOp(const Json& op, const WorkloadDescription& description,
 
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> WorkloadProgram::Start(const Program& program,
                                                                         const std::string& directory, Duration limit,
-                                                                        const std::function<void()>& before_exec) {
-  std::unique_ptr<WorkloadProgram> started(new WorkloadProgram(limit));
+                                                                        const std::function<void()>& before_exec,
+                                                                        const char* role) {
+  std::unique_ptr<WorkloadProgram> started(new WorkloadProgram(limit, role));
   started->program_ = program;
   started->directory_ = directory;
   absl::Status status = started->Spawn(program, directory, before_exec);
@@ -136,7 +143,7 @@ absl::Status WorkloadProgram::Restart() {
   printed_.clear();
   received_.clear();
   const absl::Status status = Spawn(program_, directory_, {});
-  return status.ok() ? Ask(Json::ObjectOf({{"type", "describe"}}), "workload").status() : status;
+  return status.ok() ? Ask(DescribeRequest(), "workload").status() : status;
 }
 
 absl::Status WorkloadProgram::Spawn(const Program& program, const std::string& directory,
@@ -156,7 +163,7 @@ absl::Status WorkloadProgram::Spawn(const Program& program, const std::string& d
 }
 
 absl::Status WorkloadProgram::Describe() {
-  const absl::StatusOr<Json> json = Ask(Json::ObjectOf({{"type", "describe"}}), "workload");
+  const absl::StatusOr<Json> json = Ask(DescribeRequest(), "workload");
   if (!json.ok()) return json.status();
   const auto field = [&](std::string_view name, const Json& otherwise) {
     const Json* value = json->Find(name);
@@ -169,12 +176,10 @@ absl::Status WorkloadProgram::Describe() {
                                              version.AsInt() > kWorkloadProtocolVersion ? "gyre." : "the library."));
   }
   const Json methods = field("methods", Json::Array());
-  const Json nodes = field("nodes", Json::Array());
   const Json checker = field("checker", "");
   const Json options = field("checker_options", Json::Object());
   const Json final_ops = field("final", Json::Array());
   if (!IsListOfStrings(methods)) return BadDescription("methods", "a list of names", methods);
-  if (!IsListOfStrings(nodes)) return BadDescription("nodes", "a list of names", nodes);
   if (!checker.is_string()) return BadDescription("checker", "a name", checker);
   if (!options.is_object()) return BadDescription("checker_options", "an object", options);
   if (!final_ops.is_array()) return BadDescription("final", "a list of operations", final_ops);
@@ -194,7 +199,16 @@ absl::Status WorkloadProgram::Describe() {
                   .checker_options = options,
                   .final_ops = final_ops.AsArray(),
                   .nodes = {}};
-  for (const Json& node : nodes.AsArray()) description_.nodes.push_back(node.AsString());
+  description_.checks_events = has("check_events");
+  description_.has_old_library = json->Find("event_kinds") == nullptr;
+  for (const auto& [name, names] : {std::pair("nodes", &description_.nodes),
+                                    {"event_kinds", &description_.event_kinds},
+                                    {"required_labels", &description_.required_labels},
+                                    {"files", &description_.files}}) {
+    const Json list = field(name, Json::Array());
+    if (!IsListOfStrings(list)) return BadDescription(name, "a list of names", list, role_);
+    for (const Json& each : list.AsArray()) names->push_back(each.AsString());
+  }
   absl::Status status = checker == Json(kSerialChecker) ? ReadSerialChecker(&description_) : absl::OkStatus();
   for (const Json& op : description_.final_ops) status.Update(CheckUserOp(op, description_, "final"));
   return status;
@@ -222,10 +236,9 @@ bool WorkloadProgram::Await(int16_t events) {
 }
 
 // The next Receive notices a program that has exited or hangs.
-void WorkloadProgram::Send(const Json& message) {
-  const std::string line = message.Dump() + "\n";
-  for (size_t sent = 0; sent < line.size();) {
-    const ssize_t count = send(socket_.get(), line.data() + sent, line.size() - sent, MSG_NOSIGNAL | MSG_DONTWAIT);
+void WorkloadProgram::SendText(std::string_view text) {
+  for (size_t sent = 0; sent < text.size();) {
+    const ssize_t count = send(socket_.get(), text.data() + sent, text.size() - sent, MSG_NOSIGNAL | MSG_DONTWAIT);
     if (count < 0 && (errno != EAGAIN || !Await(POLLOUT))) return;
     if (count > 0) sent += static_cast<size_t>(count);
   }
@@ -261,15 +274,56 @@ absl::Status WorkloadProgram::Mistake(const Json& request, std::string_view what
   }
   const std::string tail = IndentedTail(printed_);
   const char* const hint = type == "describe" ? ". A workload program must call its library's main function." : ".";
-  return absl::InvalidArgumentError(Concat("The workload ", what, " ", where, tail.empty() ? hint : ":", tail));
+  return absl::InvalidArgumentError(Concat("The ", role_, " ", what, " ", where, tail.empty() ? hint : ":", tail));
+}
+
+absl::Status WorkloadProgram::AddLabels(const Json& request, const Json& response) {
+  const Json* labels = response.Find("labels");
+  if (labels == nullptr || *labels == Json(Json::Array())) return absl::OkStatus();
+  const std::string& type = request.Find("type")->AsString();
+  if (type != "generate" && !type.starts_with("check")) {
+    return absl::InvalidArgumentError(
+        Concat("The ", role_, " counted a label ",
+               type == "step" ? "in step, which also runs for orders that did not happen" : "at startup",
+               ". Count it in generate or in a check."));
+  }
+  const auto is_long = [](const Json& label) { return label.AsString().size() > kMaxLabelBytes; };
+  if (!IsListOfStrings(*labels) || std::ranges::any_of(labels->AsArray(), is_long)) {
+    return absl::InvalidArgumentError(Concat("The ", role_, " counted the labels ", Quoted(*labels), " in ", type,
+                                             ". A label is a text of up to ", kMaxLabelBytes, " bytes."));
+  }
+  std::set<std::string>& known = type == "generate" ? labels_.by_generate[*response.Find("op")] : labels_.by_checks;
+  for (const Json& label : labels->AsArray()) known.insert(label.AsString());
+  return absl::OkStatus();
+}
+
+absl::StatusOr<Json> WorkloadProgram::CheckEvents(std::string_view events) {
+  const Json request = Json::ObjectOf({{"type", "check_events"}});
+  const auto parts = static_cast<int64_t>(1 + events.size() / kEventBytesPerLimit);
+  const Duration usual = std::exchange(limit_, limit_ * parts);
+  for (const std::string_view part : {std::string_view(R"({"type":"check_events","events":)"), events, {"}\n"}}) {
+    SendText(part);
+  }
+  absl::StatusOr<Json> violation = AwaitResponse(request, "violation", [&](const Json& message) {
+    return absl::StatusOr<Json>(Mistake(request, Concat("sent ", Quoted(message))));
+  });
+  limit_ = usual;
+  return violation;
 }
 
 absl::StatusOr<Json> WorkloadProgram::Ask(const Json& request, std::string_view field, Answerer answer) {
   Send(request);
+  return AwaitResponse(request, field, answer);
+}
+
+absl::StatusOr<Json> WorkloadProgram::AwaitResponse(const Json& request, std::string_view field, Answerer answer) {
   for (uint64_t i = 0; i < kMaxQuestions; ++i) {
     absl::StatusOr<Json> message = Receive(request);
     if (!message.ok()) return message;
-    if (message->Find(field) != nullptr) return message->Take(field);
+    if (message->Find(field) != nullptr) {
+      if (absl::Status status = AddLabels(request, *message); !status.ok()) return status;
+      return message->Take(field);
+    }
     absl::StatusOr<Json> value = answer(*message);
     if (!value.ok()) return value;
     Send(Json::ObjectOf({{"value", *std::move(value)}}));

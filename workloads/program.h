@@ -7,8 +7,10 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,6 +34,7 @@ struct WorkloadDescription {
   bool has_model_lines = false;  // the program can report which lines of its model ran
   bool checks = false;
   bool checks_final = false;
+  bool checks_events = false;
   Json initial;
   bool is_timed = false;
   bool keeps_clients = false;
@@ -40,6 +43,19 @@ struct WorkloadDescription {
   Json::Array final_ops;
   std::vector<std::string> nodes;  // that clients use; empty: all
   std::optional<SerialOptions> serial = {};
+  std::vector<std::string> event_kinds = {};  // empty: all
+  std::vector<std::string> required_labels = {};
+  std::vector<std::string> files = {};  // the modules of a script, as far as its library knows them
+  bool has_old_library = false;         // from before check_events
+
+  bool checks_history() const { return has_model || checks || checks_final || !checker.empty() || serial.has_value(); }
+};
+
+// The labels that a program has counted.
+struct CountedLabels {
+  std::set<std::string> by_checks;
+  // By operation, because gyre also generates operations that no client invokes.
+  std::map<Json, std::set<std::string>, JsonLess> by_generate;
 };
 
 class WorkloadProgram {
@@ -48,15 +64,18 @@ class WorkloadProgram {
   using Answerer = absl::FunctionRef<absl::StatusOr<Json>(const Json& question)>;
 
   // Starts `program` in `directory`, and reads its description. `limit` is the real time for each response.
-  // `before_exec` is called in the child process.
+  // `before_exec` is called in the child process. `role` names the program in errors.
   static absl::StatusOr<std::unique_ptr<WorkloadProgram>> Start(const Program& program, const std::string& directory,
                                                                 Duration limit,
-                                                                const std::function<void()>& before_exec = {});
+                                                                const std::function<void()>& before_exec = {},
+                                                                const char* role = "workload");
   ~WorkloadProgram();
   WorkloadProgram(const WorkloadProgram&) = delete;
   WorkloadProgram& operator=(const WorkloadProgram&) = delete;
 
   const WorkloadDescription& description() const { return description_; }
+  const CountedLabels& labels() const { return labels_; }
+  void ForgetLabels() { labels_ = {}; }
 
   // A program exits after an exception in the user's code.
   absl::Status Restart();
@@ -64,22 +83,28 @@ class WorkloadProgram {
   // Sends a request, answers the program's questions, and returns the field `field` of its response.
   absl::StatusOr<Json> Ask(const Json& request, std::string_view field, Answerer answer);
   absl::StatusOr<Json> Ask(const Json& request, std::string_view field);
+  // Returns the violation, or null. `events` is a JSON array, which is too large to build as a value.
+  absl::StatusOr<Json> CheckEvents(std::string_view events);
 
  private:
-  explicit WorkloadProgram(Duration limit) : limit_(limit) {}
+  WorkloadProgram(Duration limit, const char* role) : limit_(limit), role_(role) {}
 
   absl::Status Spawn(const Program& program, const std::string& directory, const std::function<void()>& before_exec);
   absl::Status Describe();
   void ReadOutput();
   // Waits for poll(2) events of the socket, and reads the program's output meanwhile. Returns false after the limit.
   bool Await(int16_t events);
-  void Send(const Json& message);
+  void Send(const Json& message) { SendText(message.Dump() + "\n"); }
+  void SendText(std::string_view text);
+  absl::StatusOr<Json> AwaitResponse(const Json& request, std::string_view field, Answerer answer);
+  absl::Status AddLabels(const Json& request, const Json& response);
   absl::StatusOr<Json> Receive(const Json& request);
   absl::Status Mistake(const Json& request, std::string_view what);
 
   void Stop();
 
-  const Duration limit_;
+  Duration limit_;
+  const char* const role_;
   Program program_;
   std::string directory_;
   pid_t pid_ = 0;
@@ -88,6 +113,7 @@ class WorkloadProgram {
   std::string printed_;  // the end of that output
   std::string received_;
   WorkloadDescription description_;
+  CountedLabels labels_;
 };
 
 // The bound of the question {"draw": bound}, or an error for any other question.

@@ -49,22 +49,6 @@ absl::StatusOr<std::vector<ModelOutcome>> AllOutcomes(WorkloadProgram& program, 
                                            ". Use the operation's result instead of choosing among all results."));
 }
 
-Json EntryForCheck(const History& history, const UserCall& call, size_t index, const CheckOptions& options) {
-  const Op& invoked = history[call.invoke];
-  const std::string_view node = NodeOf(invoked, options);
-  Json entry = call.op;
-  entry.Set("index", static_cast<uint64_t>(index));
-  entry.Set("outcome", call.outcome == OpType::kInfo ? "unknown" : ToString(call.outcome));
-  if (call.outcome != OpType::kOk && call.completion != History::kNone) {
-    entry.Set("error", history[call.completion].error);
-  }
-  entry.Set("time", TimeSpanOf(history, call));
-  entry.Set("client", int64_t{invoked.process.value()});
-  entry.Set("node", node.empty() ? Json() : Json(node));
-  entry.Set("final", invoked.final);
-  return entry;
-}
-
 // Each line counts once, so that the depth of a recursion does not matter.
 std::string CallersOf(const Json& violation) {
   constexpr size_t kMaxCallers = 4;
@@ -78,32 +62,14 @@ std::string CallersOf(const Json& violation) {
   return absl::StrJoin(lines, ", ");
 }
 
-absl::StatusOr<Anomaly> AnomalyOfViolation(const Json& violation, const History& history,
-                                           const std::vector<UserCall>& calls) {
-  const Json* message = violation.Find("message");
-  const Json* indexes = violation.Find("ops");
-  const auto is_index = [&](const Json& i) { return i.is_int() && i.AsInt() >= 0 && i.AsUint() < calls.size(); };
-  if (message == nullptr || !message->is_string() || indexes == nullptr || !indexes->is_array() ||
-      !std::all_of(indexes->AsArray().begin(), indexes->AsArray().end(), is_index)) {
-    return absl::InvalidArgumentError(Concat("The workload's check reported ", Quoted(violation),
-                                             ". A violation has a message, and operations of the history."));
-  }
-  Json::Array operations;
-  for (const Json& index : indexes->AsArray()) operations.push_back(Positions(history, calls[index.AsUint()].invoke));
-  std::sort(operations.begin(), operations.end(), JsonLess());
-  operations.erase(std::unique(operations.begin(), operations.end()), operations.end());
-  Json witness = Json::ObjectOf({{"message", *message}, {"ops", std::move(operations)}});
-  if (const Json* where = violation.Find("where"); where != nullptr && where->is_string()) witness.Set("where", *where);
-  return Anomaly{"invariant-violated", std::move(witness), CallersOf(violation)};
-}
-
 absl::StatusOr<Verdict> CheckInvariants(WorkloadProgram& program, const History& history,
                                         const std::vector<UserCall>& calls, const CheckOptions& options) {
   Verdict verdict;
   Json::Array entries;
   bool has_final_result = false;
   for (const UserCall& call : calls) {
-    entries.push_back(EntryForCheck(history, call, entries.size(), options));
+    entries.push_back(EntryForCheck(history, call, options));
+    entries.back().Set("index", uint64_t{entries.size() - 1});
     if (call.outcome != OpType::kOk) continue;
     ++verdict.answers;
     has_final_result = has_final_result || history[call.invoke].final;
@@ -112,8 +78,12 @@ absl::StatusOr<Verdict> CheckInvariants(WorkloadProgram& program, const History&
       program.Ask(Json::ObjectOf({{"type", "check"}, {"history", std::move(entries)}}), "violation");
   if (!violation.ok()) return violation.status();
   if (!violation->is_null()) {
-    absl::StatusOr<Anomaly> anomaly = AnomalyOfViolation(*violation, history, calls);
+    absl::StatusOr<Anomaly> anomaly = AnomalyOfViolation(*violation, "ops", calls.size());
     if (!anomaly.ok()) return anomaly.status();
+    std::set<Json, JsonLess> operations;
+    for (const Json& index : violation->Find("ops")->AsArray())
+      operations.insert(Positions(history, calls[index.AsUint()].invoke));
+    anomaly->witness.Set("ops", Json::Array(operations.begin(), operations.end()));
     verdict.valid = Validity::kInvalid;
     verdict.anomalies.push_back(*std::move(anomaly));
   } else if (program.description().checks_final && !has_final_result) {
@@ -174,6 +144,36 @@ absl::StatusOr<Verdict> CheckWithBuiltIn(const WorkloadDescription& description,
 }
 
 }  // namespace
+
+Json EntryForCheck(const History& history, const UserCall& call, const CheckOptions& options) {
+  const Op& invoked = history[call.invoke];
+  const std::string_view node = NodeOf(invoked, options);
+  Json entry = call.op;
+  entry.Set("outcome", call.outcome == OpType::kInfo ? "unknown" : ToString(call.outcome));
+  if (call.outcome != OpType::kOk && call.completion != History::kNone) {
+    entry.Set("error", history[call.completion].error);
+  }
+  entry.Set("time", TimeSpanOf(history, call));
+  entry.Set("client", int64_t{invoked.process.value()});
+  entry.Set("node", node.empty() ? Json() : Json(node));
+  entry.Set("final", invoked.final);
+  return entry;
+}
+
+absl::StatusOr<Anomaly> AnomalyOfViolation(const Json& violation, std::string_view named, size_t count) {
+  const Json* message = violation.Find("message");
+  const Json* indexes = violation.Find(named);
+  const auto is_index = [&](const Json& i) { return i.is_int() && i.AsInt() >= 0 && i.AsUint() < count; };
+  if (message == nullptr || !message->is_string() || indexes == nullptr || !indexes->is_array() ||
+      !std::all_of(indexes->AsArray().begin(), indexes->AsArray().end(), is_index)) {
+    return absl::InvalidArgumentError(Concat("The workload's check reported ", Quoted(violation),
+                                             ". A violation has a message, and ",
+                                             named == "ops" ? "operations of the history." : "events of the list."));
+  }
+  Json witness = Json::ObjectOf({{"message", *message}, {"ops", Json::Array()}});
+  if (const Json* where = violation.Find("where"); where != nullptr && where->is_string()) witness.Set("where", *where);
+  return Anomaly{"invariant-violated", std::move(witness), CallersOf(violation)};
+}
 
 absl::Status CheckCheckerOf(const WorkloadDescription& description) {
   if (description.checker.empty()) return absl::OkStatus();

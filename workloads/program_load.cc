@@ -345,6 +345,8 @@ uint64_t SeededDraw(uint64_t seed, uint64_t index, uint64_t position, const Json
 absl::Status CheckCanRun(const WorkloadDescription& description, bool has_protocol_nodes) {
   if (absl::Status status = CheckCheckerOf(description); !status.ok()) return status;
   if (!description.generates && GeneratingRowOf(description) == nullptr) {
+    if (description.checks_events && !description.invokes)
+      return absl::InvalidArgumentError("The workload has only check_events. Give it to --properties instead of -w.");
     return absl::InvalidArgumentError(
         "The workload has no generate method. Only a workload whose checker is a built-in workload, such as lin-kv or "
         "txn-list-append, can do without.");

@@ -2,7 +2,7 @@
 // One that was false is a finding; whether the others were ever met adds up over many runs (coverage.h). Owned by the
 // simulation. One thread.
 //
-//   {"antithesis_assert": {"assert_type": "always", "condition": false, "message": "one leader a term",
+//   {"antithesis_assert": {"assert_type": "always", "condition": false, "message": "committed entries stay",
 //                          "details": {"term": 3}}}
 //
 // A program writes such lines to the file that its SDK is given, or to stderr. Members that only SDKs know may be

@@ -78,6 +78,7 @@ void WriteExercise(const Coverage& coverage, Json* json) {
   if (!lines.empty()) json->Set("model_lines", Json::Object(lines.begin(), lines.end()));
   if (!coverage.outages.empty()) json->Set("outages", Json::Object(coverage.outages.begin(), coverage.outages.end()));
   if (coverage.errors.count > 0) json->Set("errors_without_faults", ToJson(coverage.errors));
+  if (!coverage.error_counts.empty()) json->Set("errors", ToJson(coverage.error_counts));
   if (!coverage.masked.empty()) json->Set("masked", Json::Array(coverage.masked.begin(), coverage.masked.end()));
   if (coverage.longest_wait > Duration()) json->Set("longest_wait_s", InSeconds(coverage.longest_wait));
   Json::Array failovers;
@@ -103,6 +104,8 @@ void ReadExercise(const Json& json, Coverage* coverage) {
   coverage->model_lines = ModelLinesFromJson(FieldIn(json, "model_lines"));
   coverage->outages = ModelLinesFromJson(FieldIn(json, "outages"));
   coverage->errors = ErrorsIn(json);
+  for (const Json& row : ListIn(json, "errors"))
+    coverage->error_counts[{TextIn(row, "node"), TextIn(row, "error")}] = CountIn(row, "count");
   for (const Json& field : ListIn(json, "masked")) coverage->masked.insert(field.is_string() ? field.AsString() : "");
   coverage->longest_wait = TimeIn(json, "longest_wait_s");
   for (const Json& row : ListIn(json, "failovers")) {
@@ -125,6 +128,13 @@ std::map<std::string, bool> ModelLinesFromJson(const Json& json) {
 
 Json ToJson(const ErrorsSeen& errors) {
   return Json::ObjectOf({{"count", errors.count}, {"first", errors.first}, {"logged", errors.logged}});
+}
+
+Json ToJson(const ErrorCounts& counts) {
+  Json::Array rows;
+  for (const auto& [kind, count] : counts)
+    rows.push_back(Json::ObjectOf({{"node", kind.first}, {"error", kind.second}, {"count", count}}));
+  return rows;
 }
 
 ErrorsSeen ErrorsIn(const Json& object) {
@@ -159,7 +169,8 @@ Json ToJson(const ServiceSeen& service) {
 }
 
 bool MustBeMet(const AssertionSeen& assertion) {
-  return assertion.kind == "always" || assertion.kind == "sometimes" || assertion.kind == "reachable";
+  return assertion.kind == "always" || assertion.kind == "sometimes" || assertion.kind == "reachable" ||
+         assertion.kind == kRequiredLabel;
 }
 
 std::string NameOf(const AssertionSeen& assertion) {

@@ -38,6 +38,11 @@ struct AssertionSeen {
   auto operator<=>(const AssertionSeen& other) const = default;
 };
 
+// The kinds of the labels that a workload or properties program counts.
+inline constexpr char kLabel[] = "label";
+inline constexpr char kRequiredLabel[] = "required label";
+inline bool IsLabel(const AssertionSeen& seen) { return seen.kind == kLabel || seen.kind == kRequiredLabel; }
+
 // Whether some run must meet such an assertion.
 bool MustBeMet(const AssertionSeen& assertion);
 // "sometimes "a leader is deposed" (raft.py:88)"
@@ -108,6 +113,10 @@ Json ToJson(const ErrorsSeen& errors);
 // Reads the field "errors_without_faults" of `object`.
 ErrorsSeen ErrorsIn(const Json& object);
 
+// The operations that did not succeed, by node and error.
+using ErrorCounts = std::map<std::pair<std::string, std::string>, uint64_t>;
+Json ToJson(const ErrorCounts& counts);
+
 struct Coverage {
   // The type of a message, and that of the next; sorted, each once.
   std::vector<std::pair<std::string, std::string>> pairs;
@@ -124,6 +133,7 @@ struct Coverage {
   Duration longest_wait = {};  // as in FaultScheduler
   std::map<std::string, bool> outages = {};  // the pairs of the plan (outage_plan.h): whether this run had each
   ErrorsSeen errors = {};
+  ErrorCounts error_counts = {};
   std::set<std::string> masked = {};  // the fields that the serial checker took for ids or times
   std::map<std::string, FailoversSeen> failovers = {};  // by node
   std::map<std::string, std::string> warnings = {};     // of a valid run: one line for each kind of finding

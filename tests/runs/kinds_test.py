@@ -32,6 +32,13 @@ SECRET = "marked-secret-4711"
 SEARCH = "--jobs 1 --time-budget 600"
 # Only the last commit has these.
 TEST_FILES = "check.py check.sh expected.txt faults.jsonl gyre.py t workload.py"
+HASH_OF_EVENTS = """#!/usr/bin/python3 -BS
+import hashlib, gyre
+class Events(gyre.Workload):
+    def check_events(self, events):
+        raise gyre.Violation("the events are " + hashlib.md5(repr(events).encode()).hexdigest(), *events[-1:])
+gyre.main(Events)
+"""
 
 
 class Project:
@@ -310,6 +317,21 @@ class Project:
         self.case.assertNotIn(SECRET, self.printed)
         self.sh(f"grep -rl {SECRET} {self.case.scratch}", status=1)
 
+    def properties(self):
+        """A stored run has the same events as the simulation, and a violation travels like any other failure."""
+        directory = self.copy("properties", has_bug=False)
+        shutil.copy(f"{runs.HERE}/../../workloads/sdk/workload/gyre.py", directory)
+        self.case.write("properties/events.py", HASH_OF_EVENTS, 0o755)
+        line = f"gyre {'run' if self.is_command else 'test'} --seed {self.seed} --properties ./events.py {self.kind.options}"
+        message = re.search(r"events are \w{32}", " ".join(self.sh(line, directory, status=1).split()))[0]
+        self.sh("gyre save store/latest seeds/events.json --nearby 0 && gyre pack store/latest ../events.pack", directory)
+        self.case.assertIn(message, " ".join(self.sh("gyre check store/latest --properties ./events.py", directory, status=1).split()))
+        # A seed file draws the operations of the recovery check anew.
+        self.case.assertIn("As the seed file expects", self.sh("gyre replay seeds/events.json", directory, status=1))
+        # A pack blanks each variable that the failure does not need, which may change the events.
+        packed = self.sh(f"{runs.HERE}/empty_root.py {runs.GYRE} ../events.pack replay events.pack", directory, status=1)
+        self.case.assertIn("invariant-violated: the events are", packed)
+
     def assert_not_valid(self, name, files, options=""):
         directory = self.copy(name, has_bug=False)
         for file, text in files.items():
@@ -332,7 +354,7 @@ class Project:
 # In the order in which they run, after `sweep` and `save`.
 CELLS = ("printed_seed", "printed_command", "replay_elsewhere", "moved_run", "pack", "debug", "replay_with_the_fix",
          "git_bisect", "shrink", "bisect", "explain", "look_in", "page", "junit", "against", "shared_start",
-         "db_after_a_change", "broken_system", "slow_restart", "commits")
+         "db_after_a_change", "broken_system", "slow_restart", "commits", "properties")
 LANGUAGE_CELLS = CELLS[:CELLS.index("pack") + 1]
 # The kind of the default tests, which gets all cells.
 MAIN_KIND = "nodes"

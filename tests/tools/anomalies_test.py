@@ -32,6 +32,7 @@ TABLES = [
     ("checkers/transactions/cycle_search.cc", '    {"G-single-item",', "};"),
     ("checkers/transactions/register_saturation.cc", "kRelationKinds[] =", "};"),
     ("checkers/transactions/weak_isolation.cc", "kCycleKinds[] =", "};"),
+    ("tools/run/properties.cc", "if (!doubt.empty()) verdict", ","),
     ("workloads/program_check.cc", "return Anomaly{", ";"),
 ]
 

@@ -182,7 +182,8 @@ class BisectRun {
       return;
     }
     const FirstFailure& finding = bisector.location();
-    if (!finding.object.is_null() || finding.shown == Instant::Max()) return;
+    const bool is_of_history = !finding.object.is_null() && bisector.failure().failure.events.empty();
+    if (is_of_history || finding.shown == Instant::Max()) return;
     console_.Print(Concat("Visible from     ", ToString(finding.shown), " on: ", finding.subject, " ", anomaly, "\n"));
   }
 

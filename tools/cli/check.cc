@@ -31,6 +31,8 @@ struct CheckCommandOptions {
                                                 .takes = "KIND",
                                                 .help = "Kind of history (default: detected)",
                                                 .letter = 'w'});
+  std::string properties = Option(
+      &properties, "", {.name = "properties", .takes = "PROGRAM", .help = "Program that checks a stored run's events"});
   std::string format = Option(&format, "auto", {.name = "format",
                                                 .takes = "NAME",
                                                 .help = "auto, awdit, cases, csv, edn, gyre, json, log or plume",
@@ -146,6 +148,11 @@ absl::StatusOr<CheckRequest> MakeRequest(const CheckCommandOptions& flags) {
   }
   if (flags.keyed) request.opts.Set("keyed", true);
   if (flags.linearizable) request.opts.Set("linearizable?", true);
+  if (!flags.properties.empty()) {
+    std::vector<std::string> ignored;
+    const absl::Status status = ResolveProperties(flags.properties, &ignored, &request.properties.emplace());
+    if (!status.ok()) return status;
+  }
   if (!IsWorkloadCommand(flags.workload)) return request;
   if (request.opts.AsObject().size() > (flags.keyed ? 1 : 0)) {
     return absl::InvalidArgumentError("A workload program sets its own options. Only --keyed applies to it.");
@@ -243,8 +250,8 @@ bool CheckSource(const CheckRequest& request, const HistorySource& source, const
       whole = false;
       const std::string where = judged.history.id.empty() ? source.name : Concat(source.name, ": ", judged.name);
       const std::string why(judged.status.message());  // a workload program's error has a traceback
-      console.Complain(
-          Concat(EscapeForTerminal(where), ": ", request.program ? EscapeLines(why) : EscapeForTerminal(why)));
+      const bool has_program = request.program != nullptr || request.properties.has_value();
+      console.Complain(Concat(EscapeForTerminal(where), ": ", has_program ? EscapeLines(why) : EscapeForTerminal(why)));
     }
     judged.result = PlainResults(judged.verdict.details);
     if (request.flags.expect && judged.history.expected.is_object()) {

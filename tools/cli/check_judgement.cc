@@ -8,7 +8,11 @@
 #include "sim/base/concat.h"
 #include "sim/base/text_file.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
+#include "tools/explain/sweep_labels.h"
 #include "tools/explain/words/verdict.h"
+#include "tools/resolve/provenance.h"
+#include "tools/run/properties.h"
 #include "workloads/kinds.h"
 #include "workloads/program_check.h"
 #include "workloads/registry.h"
@@ -233,6 +237,43 @@ class HistoryCheck {
   CheckOutcome& out_;
 };
 
+// Adds the checks of events. A program may keep state, so each run gets new processes.
+absl::Status CheckEventsOfRun(const JudgementRequest& request, const HistorySource& source, const History& history,
+                              CheckOutcome* out) {
+  const bool has_own = request.program != nullptr && request.program->description().checks_events;
+  if (!source.run.has_value() && request.properties.has_value())
+    return absl::InvalidArgumentError("--properties needs the directory of a run that gyre stored");
+  std::string unchecked;
+  if (!source.run.has_value() && has_own) unchecked = "check_events did not run, because a history has no events.";
+  if (source.run.has_value() && source.run->properties.has_value() && !request.properties.has_value()) {
+    unchecked = Concat("The run has properties. To check them, add --properties ",
+                       ShellWord(PropertiesArgumentOf(*source.run)));
+  }
+  if (!unchecked.empty()) {
+    out->notes.push_back(unchecked);
+    out->verdict.valid = Merge(out->verdict.valid, Validity::kUnknown);
+    out->verdict.details.Set("valid?", ToJson(out->verdict.valid));
+  }
+  if (!source.run.has_value() || (!has_own && !request.properties.has_value())) return absl::OkStatus();
+  absl::StatusOr<std::unique_ptr<WorkloadProgram>> program = nullptr;
+  if (request.properties.has_value()) program = StartPropertiesProgram(*request.properties);
+  if (!program.ok()) return program.status();
+  if (absl::Status status = has_own ? request.program->Restart() : absl::OkStatus(); !status.ok()) return status;
+  PropertyRun properties(&*source.run, request.program.get(), program->get());
+  const absl::StatusOr<Verdict> verdict = properties.CheckStored(source.name, history);
+  if (!verdict.ok()) return verdict.status();
+  AddProperties(*verdict, &out->verdict);
+  const std::string labels =
+      LabelsText(properties.Labels(history).value_or(std::vector<AssertionSeen>()), out->verdict.valid);
+  out->notes.push_back(
+      Concat("check_events ", CheckedEventsText(*verdict), labels.empty() ? "." : ". Labels: ", labels));
+  if (const Json* masked = verdict->details.Find("masked_requests")) {
+    out->notes.push_back(Concat("In the stored run, tokens and passwords are *** in ",
+                                Counted(masked->AsUint(), "request"), ". A test with --properties gets their values."));
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource& source, LabelledHistory* labelled) {
@@ -242,8 +283,13 @@ CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource&
   out.options.parity = request.parity.value_or(labelled->notation == Notation::kGyre ? Parity::kOurs : Parity::kJepsen);
   out.notes = labelled->notes;
   absl::StatusOr<Verdict> verdict;
-  if (labelled->history.ok() && request.program != nullptr) {
+  const bool has_only_properties = request.properties.has_value() && request.kind.empty();
+  if (labelled->history.ok() && has_only_properties) {
+    out.kind = "properties";
+    verdict = Verdict{.details = Json::Object(), .answers = 1};
+  } else if (labelled->history.ok() && request.program != nullptr) {
     out.keyed = Says(request.opts, "keyed", true);
+    request.program->ForgetLabels();
     verdict = CheckWithProgram(*request.program, *labelled->history, out.options, out.keyed);
   } else if (request.kind.empty() && !source.workload_command.empty()) {
     // A stored run may come from anywhere, so checking it must not run a program unasked.
@@ -262,6 +308,9 @@ CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource&
   if (verdict.ok()) out.as_others = verdict->valid;
   out.verdict = verdict.ok() ? Settled(*std::move(verdict), *labelled->history, out.options)
                              : NotJudged(ToStd(out.status.message()));
+  if (!out.status.ok()) return out;
+  out.status = CheckEventsOfRun(request, source, *labelled->history, &out);
+  if (!out.status.ok()) out.verdict = NotJudged(ToStd(out.status.message()));
   return out;
 }
 

@@ -20,6 +20,7 @@ struct JudgementRequest {
   Json opts = Json(Json::Object());
   std::optional<Parity> parity;
   std::shared_ptr<WorkloadProgram> program;  // of -w PROGRAM, which is then the kind
+  std::optional<RunConfig> properties;       // has only --properties
 };
 
 struct CheckOutcome {

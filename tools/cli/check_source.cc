@@ -98,6 +98,7 @@ absl::StatusOr<std::string> ReadFolder(const fs::path& folder, HistorySource* so
     source->kind = record->config.workload;
     if (FindWorkload(source->kind) == nullptr) source->workload_command = WorkloadArgumentOf(record->config);
     source->options = CheckOptionsOf(record->config);
+    source->run = record->config;
     return ReadHistoryFile(folder / "history.jsonl");
   }
   if (const std::string file = HistoryFileIn(folder); !file.empty()) {

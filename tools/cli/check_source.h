@@ -2,11 +2,13 @@
 // Any thread.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "checkers/check_options.h"
+#include "tools/run/config.h"
 
 namespace gyre {
 
@@ -17,6 +19,7 @@ struct HistorySource {
   std::string workload_command;  // of a stored run with a workload program
   std::string test_name;         // the run's parent directory in a store, which may be named after its kind
   CheckOptions options;
+  std::optional<RunConfig> run;  // of a stored run; `name` is then its directory
 };
 
 // The run directories in a store or in one of its test directories, sorted by name. Any other path is returned as is.

@@ -119,6 +119,10 @@ absl::StatusOr<RunConfig> Changed(const Recorded& recorded, const CommandLine<Re
   }
   for (const Program* program : ProgramsOf(config)) {
     if (!config.pack.empty()) break;
+    if (config.properties.has_value() && program == &config.properties->program && !Exists(program->bin)) {
+      return absl::NotFoundError(Concat("The properties program of this run, ", EscapeForTerminal(program->bin),
+                                        ", does not exist; restore it, or name its new path in gyre.toml."));
+    }
     if (absl::Status status = CheckProgram(*program); !status.ok()) return status;
   }
   if (flags.override_file.empty()) return config;

@@ -121,6 +121,10 @@ class CommandRuns {
       return CommandRuns(config_, options_, console_, false).RunAll();
     }
     console_.Print(suite_.IgnoredText());
+    if (status.ok() && *status == ExitStatus::kValid) {
+      const SweepLabels& labels = report_.coverage().labels();
+      console_.Print(labels.Text() + (labels.Warning().empty() ? "" : Concat("\nWarning: ", labels.Warning(), "\n")));
+    }
     if (docker_.has_value()) console_.Print(DockerNotes(config_, *docker_, report_.status() == ExitStatus::kValid));
     if (const absl::Status written = ReportLines(lines_, config_, options_.coverage, console_); !written.ok()) {
       return Refuse(written, console_);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/match.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
@@ -81,6 +82,11 @@ TestFiles::TestFiles(const Git& git, std::string source, std::string root, const
   for (const Program* program : ProgramsOf(config)) used_.insert(InCheckout(root_, program->bin));
   AddDefinition(git, config, chosen.prepare);
   for (const NodeConfig& node : config.nodes) AddProgramsOf(config, node);
+  if (config.properties.has_value()) {
+    const auto& [program, directory] = *config.properties;
+    for (const std::string& path : PathsNamedIn(directory, Concat(program.bin, " ", absl::StrJoin(program.args, " "))))
+      Add(path, Role::kTest);
+  }
   // A seed file can be older than a rename.
   for (const std::string& path : named_) {
     if (Has(path)) Add(LaterNamesOf(git, path).back(), roles_.at(path));

@@ -19,6 +19,7 @@
 #include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/stack_words.h"
+#include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/user_command.h"
@@ -108,7 +109,11 @@ std::string EndOfCommand(const RunConfig& config, const RunResult& result) {
   const bool has_crashed =
       !result.code_events.empty() && run->status != 0 &&
       (name != nullptr || result.anomalies.empty() || FailureField(result.anomalies[0].witness, "test").empty());
+  const bool has_violation = result.properties.has_value() && result.properties->valid != Validity::kValid;
   return Concat(has_crashed ? CrashText(result.code_events.back()) + "\n" : "",
+                has_violation
+                    ? Concat("Properties: ", TextOf(result.properties->anomalies[0], simulation.history, {}), "\n")
+                    : "",
                 headline.empty() ? "" : Concat("Failed: ", headline, "\n"), "The command exited with status ",
                 run->status, name == nullptr ? "" : Concat(" (SIG", name, ")"), ".");
 }

@@ -21,6 +21,7 @@
 #include "tools/explain/command_hints.h"
 #include "tools/explain/story/story.h"
 #include "tools/explain/sweep_exercise.h"
+#include "tools/explain/sweep_labels.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/run_options.h"
@@ -252,7 +253,8 @@ std::string StableLatencies(const RunResult& result) {
 
 // "3; not reached in this run: sometimes "a leader is deposed" (raft.py:88)"
 std::string AssertionsText(const RunResult& result) {
-  const std::vector<AssertionSeen>& all = result.simulation.coverage.assertions;
+  std::vector<AssertionSeen> all = result.simulation.coverage.assertions;
+  std::erase_if(all, IsLabel);
   std::string unmet;
   for (const AssertionSeen& seen : all) {
     if (seen.met || !MustBeMet(seen)) continue;
@@ -406,8 +408,10 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
   for (const auto& [label, text] :
        {std::pair("operations", Operations(result, summary)), std::pair("clients", Clients(config, summary)),
         std::pair("errors", ErrorsText(summary.coverage.errors)), std::pair("checker", Checker(result)),
-        std::pair("masked", MaskedFieldsText(summary.coverage.masked)),
-        std::pair("stable", StableLatencies(result)), std::pair("assertions", AssertionsText(result)),
+        std::pair("masked", MaskedFieldsText(summary.coverage.masked)), std::pair("stable", StableLatencies(result)),
+        std::pair("assertions", AssertionsText(result)),
+        std::pair("properties", result.properties ? CheckedEventsText(*result.properties) : ""),
+        std::pair("labels", LabelsText(result.simulation.coverage.assertions, result.valid)),
         std::pair("messages", Messages(result, summary)), std::pair("packets", Packets(result, summary)),
         std::pair("faults", FaultCounts(config, result.simulation)), std::pair("time", Time(summary))}) {
     if (!text.empty()) out += Concat(Hanging(absl::StrFormat("  %-12s", label), text), "\n");

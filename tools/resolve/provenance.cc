@@ -65,7 +65,8 @@ TestedFiles TestedFilesOf(const RunConfig& config) {
 
 std::vector<std::string*> TypedTextsOf(RunConfig* config) {
   Provenance& typed = config->provenance;
-  std::vector<std::string*> texts = {&typed.workload, &typed.upgrade_from, &config->found_by.prepare};
+  std::vector<std::string*> texts = {&typed.workload, &typed.properties, &typed.upgrade_from,
+                                     &config->found_by.prepare};
   for (std::vector<std::string>* list : {&typed.clients, &typed.run_words, &config->found_by.words}) {
     for (std::string& text : *list) texts.push_back(&text);
   }
@@ -75,12 +76,18 @@ std::vector<std::string*> TypedTextsOf(RunConfig* config) {
 void CopyTypedCommands(const RunConfig& from, RunConfig* to) {
   const Provenance& typed = from.provenance;
   if (typed.workload.empty() == to->provenance.workload.empty()) to->provenance.workload = typed.workload;
+  if (to->properties.has_value()) {
+    to->properties = from.properties;
+    to->provenance.properties = typed.properties;
+  }
   if (typed.clients.size() == to->provenance.clients.size()) to->provenance.clients = typed.clients;
 }
 
 std::string WorkloadArgumentOf(const RunConfig& config) {
   return config.provenance.workload.empty() ? config.workload : config.provenance.workload;
 }
+
+std::string PropertiesArgumentOf(const RunConfig& config) { return config.provenance.properties; }
 
 RunConfig WithoutNode(RunConfig config, const std::string& node) {
   const NodeConfig* const removed = FindNode(config.nodes, node);

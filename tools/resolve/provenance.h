@@ -27,7 +27,8 @@ TestedFiles TestedFilesOf(const RunConfig& config);
 // Each text that the user has typed. Any of them may contain paths.
 std::vector<std::string*> TypedTextsOf(RunConfig* config);
 
-// Copies the texts after -w and --client.
+std::string PropertiesArgumentOf(const RunConfig& config);
+// Copies the texts after -w and --client. If `to` has properties, it gets those of `from`.
 void CopyTypedCommands(const RunConfig& from, RunConfig* to);
 // The argument of -w.
 std::string WorkloadArgumentOf(const RunConfig& config);

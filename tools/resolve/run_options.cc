@@ -447,6 +447,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (programs.ok() && !has_test) programs = ResolveClients(store, words, options);
   if (!programs.ok()) return programs;
   if (absl::Status status = ReadFaults(words, options); !status.ok()) return status;
+  if (absl::Status status = ResolveProperties(options->properties, &words->notes, &run); !status.ok()) return status;
   NoteFaultsWithoutTrials(named_faults, run, words);
   RemoveIdleStandardFaults(named_faults, &run);
   SetDefaultsFor(run, words->given, &run);

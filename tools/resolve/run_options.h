@@ -94,6 +94,8 @@ struct RunOptions {
                                                     .takes = "FILE",
                                                     .help = "File with node names, one per line",
                                                     .page = HelpPage::kLimits});
+  std::string properties = Option(
+      &properties, "", {.name = "properties", .takes = "PROGRAM", .help = kPropertiesHelp, .role = OptionRole::kCheck});
   std::string serve = Option(&serve, "", {.name = "serve",
                                           .takes = "COMMAND",
                                           .help = "Run an ordinary server as each node",

@@ -21,6 +21,7 @@
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/printed_command.h"
 #include "tools/resolve/provenance.h"
+#include "tools/resolve/workload_options.h"
 #include "tools/run/standard_faults.h"
 
 namespace gyre {
@@ -157,6 +158,7 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   if (options.docker) {
     if (absl::Status status = AddDocker(options, &config); !status.ok()) return status;
   }
+  if (absl::Status status = ResolveProperties(options.properties, &ignored, &config); !status.ok()) return status;
   FindProject(&config);
   AddCallersSecrets(&config);
   if (absl::Status status = CheckRun(config); !status.ok()) return status;

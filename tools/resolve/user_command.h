@@ -48,6 +48,7 @@ struct UserCommandOptions {
   std::string prepare =
       Option(&prepare, "",
              {.name = "prepare", .takes = "COMMAND", .help = "Shell command to run first, outside the simulation"});
+  std::string properties = Option(&properties, "", {.name = "properties", .takes = "PROGRAM", .help = kPropertiesHelp});
   std::vector<std::string> sources = Option(&sources, {},
                                             {.name = "sources",
                                              .takes = "A,+B,-C",

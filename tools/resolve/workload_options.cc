@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <system_error>
 #include <utility>
 
@@ -9,8 +10,10 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/resolve/existing_test.h"
+#include "tools/resolve/interpreter.h"
 #include "tools/resolve/node_command.h"
 #include "tools/run/containers.h"
+#include "tools/run/properties.h"
 #include "tools/run/workload_program.h"
 #include "workloads/judges.h"
 
@@ -46,6 +49,21 @@ absl::StatusOr<NodeConfig> WorkloadNode(const std::string& typed, const std::str
   return NodeConfig{.name = "workload", .traits = node_kind::kWorkload, .program = *program, .workspace = *place};
 }
 
+// A check that matches no event passes, and only a required label shows that.
+void NoteUnguardedCheck(const WorkloadDescription& description, std::vector<std::string>* notes) {
+  if (!description.checks_events || !description.required_labels.empty()) return;
+  notes->emplace_back("check_events has no required label, so a pass does not show that it checked anything.");
+}
+
+// Python and JavaScript accept a method that their library does not know.
+void NoteOldLibrary(const Program& program, std::vector<std::string>* notes) {
+  for (const std::string& path : {program.bin, program.args.empty() ? "" : program.args[0]}) {
+    const std::string text = path.ends_with(".py") || path.ends_with("js") ? ReadFile(path).value_or("") : "";
+    if (text.find("check_events") == std::string::npos && text.find("checkEvents") == std::string::npos) continue;
+    notes->push_back(Concat("The workload's library is too old to call check_events. ", kUpdateLibrary));
+  }
+}
+
 }  // namespace
 
 bool IsWorkloadCommand(const std::string& typed) {
@@ -76,15 +94,37 @@ absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words,
     absl::Status status = CheckIsNode("The workload's nodes", name, ServerNames(run.nodes));
     if (!status.ok()) return status;
   }
-  if (!description.has_model && !description.checks && !description.checks_final && description.checker.empty() &&
-      !run.has_trials) {
+  NoteUnguardedCheck(description, &words->notes);
+  if (description.has_old_library)
+    NoteOldLibrary(*FindNode(run.nodes, &NodeTraits::defines_operations)->program, &words->notes);
+  if (!description.checks_history() && !description.checks_events && options->properties.empty()) {
     words->notes.emplace_back(
         "The workload has no model, check or checker. A run fails only by a crash, an assertion or a failed recovery.");
   } else if (!description.final_ops.empty() && !description.checks_final && !description.checks &&
-             !description.has_model) {
+             !description.has_model && !description.checks_events) {
     words->notes.emplace_back("The workload has final operations, but no final check. Check that method's name.");
   }
   return absl::OkStatus();
+}
+
+absl::Status ResolveProperties(const std::string& typed, std::vector<std::string>* notes, RunConfig* run) {
+  if (typed.empty()) return absl::OkStatus();
+  const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--properties", Concat("=", typed));
+  if (!command.ok()) return command.status();
+  const absl::StatusOr<std::string> bin = ResolveBin(command->words[0], "--properties");
+  if (!bin.ok()) return bin.status();
+  Program program = {BehindShim(*bin, notes), {command->words.begin() + 1, command->words.end()}};
+  program.interpreter = InterpreterOf(program.bin, notes);
+  std::map<std::string, std::string> variables;
+  for (const std::string& text : command->variables)
+    variables[text.substr(0, text.find('='))] = text.substr(text.find('=') + 1);
+  program.env.assign(variables.begin(), variables.end());
+  std::error_code ignored;  // ResolveBin has found the directory
+  run->properties = {std::move(program), std::filesystem::current_path(ignored)};
+  run->provenance.properties = typed;
+  const absl::StatusOr<std::unique_ptr<WorkloadProgram>> started = StartPropertiesProgram(*run);
+  if (started.ok()) NoteUnguardedCheck((*started)->description(), notes);
+  return started.status();
 }
 
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadCommand(const std::string& typed) {

@@ -1,4 +1,4 @@
-// `-w PROGRAM` on the command line. Errors are escaped for a terminal. One thread.
+// `-w PROGRAM` and `--properties PROGRAM` on the command line. Errors are escaped for a terminal. One thread.
 #pragma once
 
 #include <memory>
@@ -15,6 +15,9 @@ bool IsWorkloadCommand(const std::string& typed);
 
 // Adds the workload's node, and names the run after the program. REQUIRES: all other nodes are resolved.
 absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words, RunOptions* options);
+
+// Does nothing if `typed` is empty.
+absl::Status ResolveProperties(const std::string& typed, std::vector<std::string>* notes, RunConfig* run);
 
 // For `gyre check -w COMMAND`.
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadCommand(const std::string& typed);

@@ -16,6 +16,7 @@
 #include "sim/base/concat.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/first_problem.h"
+#include "tools/run/properties.h"
 #include "tools/run/run.h"
 #include "tools/run/workload_program.h"
 #include "workloads/program_check.h"
@@ -206,6 +207,7 @@ void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
   const SimulationResult& simulation = result->simulation;
   if (simulation.skips_final) KeepCertainAnomalies(&workload);
   Verdict verdict = JudgeRun(config, simulation, std::move(workload));
+  if (result->properties.has_value()) AddProperties(*result->properties, &verdict);
   const Validity of_nodes = ValidityOf(simulation);
   // A run that ended early has a partial history: the operations that checkers miss might have come later.
   if (of_nodes == Validity::kUnknown) {

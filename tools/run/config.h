@@ -37,6 +37,7 @@ inline constexpr char kTimetable[] = "timetable";
 inline constexpr Duration kUsualInitTimeout = Seconds(10);
 inline constexpr Duration kUsualLate = Milliseconds(250);
 inline constexpr char kVirtualCpu[] = "virtual";
+inline constexpr char kPropertiesHelp[] = "Program that checks the run's events";
 inline constexpr char kCpuHelp[] = "CPU model that programs see: virtual or native";
 
 // Where a RunConfig came from, and how searches have changed it since. It does not affect the run. It reveals the kind
@@ -49,6 +50,7 @@ struct Provenance {
   // As they were typed.
   std::vector<std::string> clients;    // after each --client
   std::string workload;                // after -w, if it is a program
+  std::string properties;              // after --properties
   std::vector<std::string> run_words;  // after `gyre run`, without the seed
   std::string upgrade_from;
   std::string faults_file;
@@ -86,6 +88,12 @@ struct RecordedImage {
   std::string description;  // as in Image
 };
 
+// The program of --properties. It runs only outside the simulation, so it does not affect the digest.
+struct PropertiesProgram {
+  Program program;  // `env` has only the variables that it gets in addition to gyre's own
+  std::string directory;
+};
+
 // A run, whole: after parsing nothing is looked up elsewhere. A member that is not an option needs a row in
 // config_fields.cc, or a comment with the words "not stored". tests/tidy checks that.
 struct RunConfig {
@@ -112,6 +120,7 @@ struct RunConfig {
   std::string directory;           // of `--files .`: those nodes start there; empty: in an empty directory
   std::string project;             // the root of the user's checkout (sim/base/project.h); empty: the run has none
   NodeList old_nodes;              // the versions that nodes run until an upgrade (tools/run/upgrade.h)
+  std::optional<PropertiesProgram> properties;
   // For containers that nodes create, by name. Other names are looked up during the run.
   std::map<std::string, RecordedImage> images;
   // The files and shell variables that the nodes were read from, except secrets: "MODE=bad", or "MODE" if unset.
@@ -383,7 +392,7 @@ std::string TestDirectoryOf(const RunConfig& config);
 std::vector<std::string> AskedNodes(const RunConfig& config);
 
 // All programs of this machine in a run: that of --bin, then those of single nodes by name, then those of clients,
-// then the old versions and the setups.
+// then the old versions, the setups and the properties.
 template <typename Config>
 auto ProgramsOf(Config& config) {
   using Pointer = std::conditional_t<std::is_const_v<Config>, const Program*, Program*>;
@@ -402,6 +411,7 @@ auto ProgramsOf(Config& config) {
   for (auto& node : config.nodes) {
     if (node.service.has_value() && node.service->setup.has_value()) programs.push_back(&*node.service->setup);
   }
+  if (config.properties.has_value()) programs.push_back(&config.properties->program);
   return programs;
 }
 

@@ -195,6 +195,12 @@ constexpr ConfigField kConfigFields[] = {
      .read = [](const Json& json, RunConfig* config) { return Assign(&config->has_trials, json == Json(true)); },
      .argument = nullptr},
     {.name = "workload-program", .write = WriteWorkloadProgram, .read = ReadWorkloadProgram, .argument = nullptr},
+    {.name = "properties",
+     .write = WriteProperties,
+     .read = ReadProperties,
+     .argument = [](const RunConfig& config) { return config.provenance.properties; },
+     .paths =
+         [](RunConfig& config) { return config.properties ? PathList{&config.properties->directory} : PathList(); }},
     {.name = "client-place", .write = WriteClientPlace, .read = ReadClientPlace, .argument = nullptr},
     {.name = "compose",
      .write = [](const RunConfig& config) { return ListOrNull(config.provenance.compose); },

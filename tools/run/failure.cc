@@ -17,7 +17,7 @@ static void ListFields(Failure& of, auto visit) {
   visit("source", of.source), visit("test", of.test), visit("place", of.place), visit("message", of.message);
   visit("checksum", of.checksum), visit("witness", of.witness), visit("listed_test", of.listed_test);
   visit("subject", of.subject), visit("site_by_last_line", of.site_by_last_line), visit("symptom", of.symptom);
-  visit("faults", of.faults);
+  visit("faults", of.faults), visit("events", of.events), visit("labels", of.labels);
 }
 
 namespace {
@@ -99,6 +99,7 @@ Failure WithoutSubject(Failure failure) {
 Failure WithoutOutput(Failure failure) {
   if (failure.stored_site.has_value()) failure.stored_site = "";
   failure.site_by_last_line.clear();
+  for (std::string& shape : failure.events) shape.resize(std::min(shape.find(' '), shape.size()));
   // pytest puts the values of a test's parameters into its name.
   if (const size_t parameters = failure.test.find('['); parameters != std::string::npos && parameters > 0) {
     failure.test.resize(parameters);
@@ -117,8 +118,8 @@ void AddToJson(const Failure& failure, Json* object) {
   if (failure.anomaly.empty() || failure.stored_site.has_value()) return;
   Json identity = EncodeFields(failure);
   std::erase_if(identity.AsObject(), [](const Json::Member& field) { return field.second == Json(""); });
-  if (failure.faults.empty())
-    std::erase_if(identity.AsObject(), [](const auto& field) { return field.first == "faults"; });
+  std::erase_if(identity.AsObject(),
+                [](const auto& field) { return field.first != "witness" && field.second == Json(Json::Array()); });
   object->Set("identity", std::move(identity));
 }
 

@@ -33,6 +33,9 @@ struct Failure {
   std::string subject = {};      // as in Anomaly; an empty one matches any
   // The faults that may have caused an outage without a known cause: "kill db". One common fault is a match.
   std::vector<std::string> faults = {};
+  // Of a violation in check_events: the shapes of events that a changed program must still have (run_events.h).
+  std::vector<std::string> events = {};
+  std::vector<std::string> labels = {};  // of such a violation: the required labels that its run had
   // Earlier releases stored only the site, and some took it from a crashed node's last line.
   std::optional<std::string> stored_site = {};
   std::string site_by_last_line = {};

@@ -66,6 +66,7 @@ Failure FailureOfAnomaly(const Anomaly& anomaly, const MaskedFacts& facts) {
   if (anomaly.kind == "invariant-violated") {
     failure.place = facts["where"];
     failure.message = Shortened(test_output::MaskValues(facts["message"]), kSiteColumns);
+    if (const Json* shapes = anomaly.witness.Find("shapes")) failure.events = TextsOf(*shapes);
   } else if (anomaly.kind == "command-failed") {
     // Without the container's name, because replicas have the same commands.
     failure.source = test_output::TextAfter(facts["command"], "/");
@@ -136,8 +137,7 @@ const RunFinding* FindingBeforeAnomalies(const RunResult& result) {
   const auto finding = std::ranges::find_if(findings, &RunFinding::invalidates);
   if (finding == findings.end() || result.simulation.reason != EndReason::kCompleted) return nullptr;
   const auto is_later = [&](const Anomaly& each) {
-    return EndOfOperations(NamedOperations(each.witness), result.simulation.history).value_or(Instant::Max()) >
-           finding->time;
+    return EndOfAnomaly(each, result.simulation.history).value_or(Instant::Max()) > finding->time;
   };
   return std::ranges::all_of(result.anomalies, is_later) ? &*finding : nullptr;
 }
@@ -167,6 +167,9 @@ Failure FailureOf(const RunResult& result, const ValueMasker& secrets) {
     if (const CodeFrame* frame = FrameOfCrash(*crash)) failure.place = Shortened(frame->line.function, kSiteColumns);
   }
   if (first.finding != nullptr && !result.anomalies.empty()) failure.symptom = result.anomalies[0].kind;
+  for (const AssertionSeen& seen : result.simulation.coverage.assertions) {
+    if (!failure.events.empty() && seen.kind == kRequiredLabel && seen.met) failure.labels.push_back(seen.message);
+  }
   failure.witness = WitnessStepsOf(result.simulation.history, OperationsOfFailure(result));
   return failure;
 }
@@ -194,6 +197,12 @@ std::optional<Instant> EndOfOperations(const std::vector<int64_t>& positions, co
     end = std::max(end.value_or(Instant()), history[last].time);
   }
   return end;
+}
+
+std::optional<Instant> EndOfAnomaly(const Anomaly& anomaly, const History& history) {
+  const Json* last_event = anomaly.witness.Find("last_event_ns");
+  return std::max(EndOfOperations(NamedOperations(anomaly.witness), history),
+                  last_event == nullptr ? std::nullopt : std::optional(Instant(last_event->AsInt())));
 }
 
 size_t FirstFaultIn(const History& history) {

@@ -26,6 +26,8 @@ std::vector<int64_t> NamedOperations(const Json& witness);
 std::vector<int64_t> OperationsOfFailure(const RunResult& result);
 // The time at which the last operation of `positions` completed.
 std::optional<Instant> EndOfOperations(const std::vector<int64_t>& positions, const History& history);
+// When the last operation or event of the anomaly's witness ended.
+std::optional<Instant> EndOfAnomaly(const Anomaly& anomaly, const History& history);
 // The position of the first fault, or the size of the history.
 size_t FirstFaultIn(const History& history);
 // As WitnessStep::f.

@@ -185,6 +185,25 @@ Json WriteWorkloadProgram(const RunConfig& config) {
                          {"hidden", JsonList(workload->workspace->hidden)}});
 }
 
+Json WriteProperties(const RunConfig& config) {
+  if (!config.properties.has_value()) return {};
+  const auto& [program, directory] = *config.properties;
+  Json json = Json::ObjectOf({{"typed", config.provenance.properties},
+                              {"directory", directory},
+                              {"bin", program.bin},
+                              {"env", ShowOption({}, program.env)}});
+  WriteArguments(program, &json);
+  return json;
+}
+
+absl::Status ReadProperties(const Json& json, RunConfig* config) {
+  NodeConfig holder = {.name = "it"};
+  if (absl::Status status = ReadProgram("properties", json, {}, &holder); !status.ok()) return status;
+  config->properties = {*std::move(holder.program), StringIn(json, "directory")};
+  config->provenance.properties = StringIn(json, "typed");
+  return absl::OkStatus();
+}
+
 Json WriteClientPlace(const RunConfig& config) {
   // Clients of earlier releases have no workspace.
   const auto client = std::ranges::find_if(config.nodes, IsUsersClient);

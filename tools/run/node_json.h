@@ -27,6 +27,8 @@ absl::Status ReadServices(const Json& json, RunConfig* config);
 absl::Status ReadServe(const Json& json, RunConfig* config);
 Json WriteWorkloadProgram(const RunConfig& config);
 absl::Status ReadWorkloadProgram(const Json& json, RunConfig* config);
+Json WriteProperties(const RunConfig& config);
+absl::Status ReadProperties(const Json& json, RunConfig* config);
 Json WriteClientPlace(const RunConfig& config);
 absl::Status ReadClientPlace(const Json& json, RunConfig* config);
 

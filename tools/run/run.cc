@@ -26,6 +26,7 @@
 #include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/pack_root.h"
+#include "tools/run/properties.h"
 #include "tools/run/run_files.h"
 #include "tools/run/run_host.h"
 #include "tools/run/run_script.h"
@@ -229,8 +230,8 @@ SimulationHooks HooksOf(const RunConfig& config, const NodeList& nodes, const Ru
   hooks.is_live = surroundings.is_live;
   hooks.interrupted = surroundings.interrupted;
   hooks.parse_fault_request = [&config](std::string_view text) { return ParseFaultRequest(text, config); };
-  // Each check with a workload program's model would start that program again.
-  if (!HasNode(config, &NodeTraits::defines_operations)) {
+  // Each check with a workload program's model would start that program again. Properties need the whole run.
+  if (!HasNode(config, &NodeTraits::defines_operations) && !config.properties.has_value()) {
     hooks.is_invalid_prefix = [&config](const History& history) { return IsInvalidPrefix(config, history); };
   }
   hooks.progress = [&](const Progress& progress) {
@@ -374,9 +375,11 @@ absl::Status CheckMachine(const SimulationResult& simulation) {
   return absl::OkStatus();
 }
 
-absl::Status AddVerdict(const RunConfig& config, ProgramRun* program, const TestsOfCommand& tests, RunResult* result) {
+absl::Status AddVerdict(const RunConfig& config, ProgramRun* program, PropertyRun* properties,
+                        const TestsOfCommand& tests, RunResult* result) {
   absl::StatusOr<Verdict> verdict =
       program == nullptr ? JudgeHistory(config, result->simulation.history) : program->Check(&result->simulation);
+  if (absl::Status status = verdict.ok() ? properties->Check(result) : absl::OkStatus(); !status.ok()) verdict = status;
   if (!verdict.ok()) {
     absl::Status status = CheckMachine(result->simulation);
     status.Update(verdict.status());
@@ -403,10 +406,9 @@ Workload ConfiguredFor(const RunConfig& config, Workload workload) {
 
 // `docker` is nullptr for a run without a Docker engine.
 absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const RunSurroundings& surroundings,
-                                DockerRun* docker = nullptr) {
-  std::optional<ProgramRun> own;
-  if (surroundings.workload_program != nullptr) own.emplace(&config, surroundings.workload_program);
-  ProgramRun* const program = own.has_value() ? &*own : nullptr;
+                                PropertyRun& properties, DockerRun* docker = nullptr) {
+  ProgramRun own(&config, surroundings.workload_program);
+  ProgramRun* const program = surroundings.workload_program == nullptr ? nullptr : &own;
   const WorkloadRow* row = FindWorkload(config.workload);
   if (absl::Status status = CheckLoad(config, row != nullptr || program != nullptr); !status.ok()) return status;
   Decisions* door = nullptr;  // open as soon as nodes run
@@ -441,8 +443,9 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   RunScript script(&config, &surroundings);
   if (absl::Status status = script.Check(workload); !status.ok()) return status;
   const std::shared_ptr<const ReplyCensus> census = workload.census;
-  SimulationHooks hooks =
-      HooksOf(config, docker == nullptr ? config.nodes : docker->nodes(), surroundings, files, decisions, scope);
+  const NodeList& all_nodes = docker == nullptr ? config.nodes : docker->nodes();
+  SimulationHooks hooks = HooksOf(config, all_nodes, surroundings, files, decisions, scope);
+  properties.Watch(&all_nodes, surroundings.recorded, &hooks);
   if (program != nullptr) program->WatchLog(&hooks);
   ErrorWatch errors(&hooks);
   if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until(host.host()); };
@@ -463,12 +466,12 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   result.code_events = std::move(*code_events);
   StartStacksAtAssertions(&result);
   if (docker != nullptr) docker->Report(&result);
-  if (absl::Status status = AddVerdict(config, program, tests, &result); !status.ok()) return status;
+  if (absl::Status status = AddVerdict(config, program, &properties, tests, &result); !status.ok()) return status;
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   script.Report(program, &result);
   Report(host, config, &result);
-  if (surroundings.needs_manifest) result.manifest = host.host().Manifest();
+  if (surroundings.needs_manifest) result.manifest = properties.WithFiles(host.host().Manifest());
   ReportSetups(*setups, &result);
   return result;
 }
@@ -506,7 +509,8 @@ bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings
   std::unique_ptr<WorkloadProgram> program;
   if (!ProvideWorkloadProgram(config, &silent, &program).ok()) return false;
   RunHost host(config, StartUse::kCompare, surroundings.saved_start);
-  return absl::IsCancelled(RunOn(host, config, silent).status());
+  PropertyRun no_properties(&config, nullptr, nullptr);
+  return absl::IsCancelled(RunOn(host, config, silent, no_properties).status());
 }
 
 static absl::StatusOr<RunResult> RunInRoot(const RunConfig& config, const RunSurroundings& given) {
@@ -518,20 +522,24 @@ static absl::StatusOr<RunResult> RunInRoot(const RunConfig& config, const RunSur
   if (!root.status().ok()) return root.status();
   std::unique_ptr<WorkloadProgram> program;
   if (absl::Status status = ProvideWorkloadProgram(config, &surroundings, &program); !status.ok()) return status;
+  absl::StatusOr<std::unique_ptr<WorkloadProgram>> checker = nullptr;
+  if (config.properties.has_value()) checker = StartPropertiesProgram(config, surroundings.before_workload);
+  if (!checker.ok()) return checker.status();
+  PropertyRun properties(&config, surroundings.workload_program, checker->get());
   if (HasNode(config, &NodeTraits::creates_containers)) {
     const RunConfig start = WithoutCreatedNodes(config);
     DockerRun docker(start);
     RunHost host(start, StartUse::kNone, nullptr);
-    absl::StatusOr<RunResult> result = RunOn(host, start, surroundings, &docker);
+    absl::StatusOr<RunResult> result = RunOn(host, start, surroundings, properties, &docker);
     if (result.ok()) docker.CorrectManifest(&*result);
     return result;
   }
   if (FitsSavedStart(config, surroundings)) {
     RunHost host(config, StartUse::kRestore, surroundings.saved_start);
-    return RunOn(host, config, surroundings);
+    return RunOn(host, config, surroundings, properties);
   }
   RunHost host(config, surroundings.save_start == nullptr ? StartUse::kNone : StartUse::kSave, surroundings.save_start);
-  return RunOn(host, config, surroundings);
+  return RunOn(host, config, surroundings, properties);
 }
 
 absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& given) {

@@ -61,7 +61,7 @@ struct RunSurroundings {
   std::optional<int64_t> watches_code_from;
   ThreadDriver* driver = nullptr;
   Director* director = nullptr;  // borrowed; the one exception: it changes the run, and can list its changes
-  // Called in the child process that becomes the workload program outside the simulation.
+  // Called in each child process that becomes a workload or properties program outside the simulation.
   std::function<void()> before_workload;
   WorkloadProgram* workload_program = nullptr;  // borrowed; nullptr: the run starts that program itself
   const volatile int* interrupted = nullptr;

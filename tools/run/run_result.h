@@ -48,6 +48,8 @@ struct RunResult {
   std::optional<Anomaly> doubt;  // of the workload's checker, if its verdict is unknown
   Json extra_members;            // counts of the fields of responses that the protocol does not name, or null
   std::vector<Anomaly> anomalies;
+  std::optional<Verdict> properties;   // of check_events; nullopt: it did not run
+  std::set<std::string> event_shapes;  // of the events that it got (tools/run/run_events.h)
   // "exact", or "leaky" with `leak` naming the first leaking event.
   std::string grade = "exact";
   std::string leak;

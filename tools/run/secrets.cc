@@ -18,6 +18,7 @@
 #include "tools/base/console.h"
 #include "tools/containers/compose/variables.h"
 #include "tools/secrets/detection.h"
+#include "tools/trace/service_call.h"
 
 namespace gyre {
 namespace {
@@ -120,6 +121,20 @@ std::vector<Secret> CallersSecrets() {
     if (is_searched && LooksSecret(name, value)) secrets.push_back(MakeSecret(name, value));
   }
   return secrets;
+}
+
+void MaskCalls(const std::vector<Secret>& secrets, ValueMasker* masker, std::vector<ServiceCall>* calls) {
+  for (const ServiceCall& call : *calls) {
+    for (const std::string& value : call.masked_values) masker->Add(value);
+  }
+  for (ServiceCall& call : *calls) {
+    for (std::string* text : {&call.request, &call.request_body, &call.response, &call.response_body}) {
+      call.has_credentials |= masker->Mask(text);
+      for (const Secret& secret : secrets) {
+        call.has_credentials |= absl::StrReplaceAll({{secret.value, ToAbsl(kMasked)}}, text) > 0;
+      }
+    }
+  }
 }
 
 ValueMasker MaskerOf(const std::vector<Secret>& secrets) {

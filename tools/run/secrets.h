@@ -30,6 +30,9 @@ void NoteTypedSecrets(const std::vector<std::string>& words);
 // The variables of gyre's own environment that look secret, and are long enough to search for.
 std::vector<Secret> CallersSecrets();
 ValueMasker MaskerOf(const std::vector<Secret>& secrets);
+struct ServiceCall;
+// Adds each credential of a request or response to `masker`. Masks its values, and `secrets` of any length, everywhere.
+void MaskCalls(const std::vector<Secret>& secrets, ValueMasker* masker, std::vector<ServiceCall>* calls);
 
 // These work on run.json's config. HideSecrets also lists the secrets in it, which SecretsIn reads. It masks every
 // field that `safe` does not name, so a new field cannot leak a secret.

@@ -87,10 +87,11 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.wall_seconds = result.wall_seconds;
   const std::vector<int64_t> named = OperationsOfFailure(result);
   const Anomaly* anomaly = FirstProblemOf(result).anomaly;
+  const bool is_marked = anomaly != nullptr && anomaly->witness.Find("in-recovery") != nullptr &&
+                         (named.empty() || anomaly->witness.Find("events") != nullptr);
   summary.in_recovery =
-      named.empty()
-          ? (anomaly != nullptr && anomaly->witness.Find("in-recovery") != nullptr) || StallsOnlyInRecovery(result)
-          : std::cmp_greater_equal(named.back(), StartOfRecovery(result.simulation.history));
+      is_marked || (named.empty() ? StallsOnlyInRecovery(result)
+                                  : std::cmp_greater_equal(named.back(), StartOfRecovery(result.simulation.history)));
   for (const Op& op : result.simulation.history.ops()) {
     if (op.type == OpType::kInvoke && op.process != kNemesis && (!op.recovery || summary.in_recovery))
       ++summary.operations;

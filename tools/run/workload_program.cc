@@ -15,6 +15,7 @@
 #include "tools/run/containers.h"
 #include "tools/run/pack_root.h"
 #include "tools/run/run.h"
+#include "tools/run/run_events.h"
 #include "workloads/judges.h"
 #include "workloads/program_check.h"
 #include "workloads/program_load.h"
@@ -24,13 +25,12 @@ namespace {
 
 constexpr char kSetupTimeout[] = "The workload's setup did not succeed within ";
 
-// REQUIRES: `status` is an error of workloads/program.h.
+}  // namespace
+
 absl::Status EscapedMistake(const absl::Status& status) {
   CHECK(!status.ok());
   return absl::UnknownError(EscapeLines(ToStd(status.message())));
 }
-
-}  // namespace
 
 bool IsSetupTimeout(const absl::Status& status) {
   return IsWorkloadMistake(status) && ToStd(status.message()).starts_with(kSetupTimeout);
@@ -62,8 +62,8 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunC
                              config.step_wall_limit, before_exec);
   if (!program.ok()) return EscapedMistake(program.status());
   const auto speaks_json_lines = [](const NodeConfig& node) { return !node.container && !node.traits.listens; };
-  const absl::Status can_run =
-      CheckCanRun((*program)->description(), std::ranges::all_of(config.nodes, speaks_json_lines));
+  absl::Status can_run = CheckCanRun((*program)->description(), std::ranges::all_of(config.nodes, speaks_json_lines));
+  can_run.Update(EventKindsOf((*program)->description()).status());
   if (!can_run.ok()) return EscapedMistake(can_run);
   return program;
 }

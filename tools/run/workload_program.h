@@ -54,6 +54,8 @@ class ProgramRun {
   std::vector<std::string> logs_;  // the end of each configured node's log
 };
 
+// REQUIRES: `status` is an error of workloads/program.h.
+absl::Status EscapedMistake(const absl::Status& status);
 // Whether an error of Run is a mistake in the workload, and not a problem of the machine.
 inline bool IsWorkloadMistake(const absl::Status& status) { return absl::IsUnknown(status); }
 // Whether the mistake is that the workload's setup timed out.

@@ -118,7 +118,9 @@ absl::Status Shrinker::Begin(const RunSummary* recorded, const std::string& test
     if (step.is_main_operation()) best_.time_limit = std::max(best_.time_limit, step.to);
   }
   // The operations of the recovery check cannot be removed, so they must not become the witness.
-  const bool knows_phase = !trial_.witness.operations.empty() || failure_.failure.anomaly == "invariant-violated";
+  const Failure& failure = failure_.failure;
+  const bool knows_phase =
+      !trial_.witness.operations.empty() || (failure.anomaly == "invariant-violated" && failure.events.empty());
   best_.candidate.skips_recovery_check = knows_phase ? !trial_.summary.in_recovery : shows_in_main_phase();
   return absl::OkStatus();
 }

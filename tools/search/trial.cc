@@ -134,8 +134,10 @@ Witness WitnessOf(const RunResult& result) {
     Witness witness = {NamedOperations(anomaly.witness), Instant()};
     std::erase_if(witness.operations, [&](int64_t at) { return at < 0 || std::cmp_greater_equal(at, history.size()); });
     const Anomaly& first = result.anomalies[0];
-    if (anomaly.kind != first.kind || anomaly.subject != first.subject || witness.operations.empty()) continue;
-    witness.shown = *EndOfOperations(witness.operations, history);
+    const std::optional<Instant> end = EndOfAnomaly(anomaly, history);
+    if (anomaly.kind != first.kind || anomaly.subject != first.subject || !end.has_value()) continue;
+    witness.shown = *end;
+    if (anomaly.witness.Find("events") != nullptr) return witness;
     const auto rank = [](const Witness& each) { return std::pair(each.operations.size(), each.shown); };
     if (best.operations.empty() || rank(witness) < rank(best)) best = std::move(witness);
   }
@@ -216,6 +218,7 @@ absl::StatusOr<Trial> ParseTrial(const std::string& reply, const RunConfig& conf
 
 const Anomaly* EarliestOf(const std::vector<Anomaly>& anomalies, const std::string& kind) {
   const auto end = [](const Anomaly& anomaly) {
+    if (anomaly.witness.Find("events") != nullptr) return int64_t{-1};  // such an anomaly names the run
     const std::vector<int64_t> named = NamedOperations(anomaly.witness);
     return named.empty() ? INT64_MAX : named.back();
   };

@@ -104,7 +104,8 @@ std::unique_ptr<WorkloadProgram> Trials::TakeProgram(const RunConfig& config, co
   }
   std::unique_ptr<WorkloadProgram> program = std::move(idle_programs_.back());
   idle_programs_.pop_back();
-  shares_programs_ = !program->description().checks && !program->description().checks_final;
+  const WorkloadDescription& description = program->description();
+  shares_programs_ = !description.checks && !description.checks_final && !description.checks_events;
   has_shared_ = has_shared_ || shares_programs_;
   return program;
 }

@@ -1,6 +1,5 @@
 #include "tools/store/requests_file.h"
 
-#include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/run/run_files.h"
@@ -14,17 +13,7 @@ absl::Status WriteRequestsFile(const std::string& directory, const Payloads& pay
   const absl::StatusOr<std::unique_ptr<Trace>> trace = ReadTrace(Concat(directory, "/", kJournalFile));
   if (!trace.ok()) return trace.status();
   std::vector<ServiceCall> calls = DecodeServiceCalls(**trace, payloads);
-  for (const ServiceCall& call : calls) {
-    for (const std::string& value : call.masked_values) masker->Add(value);
-  }
-  for (ServiceCall& call : calls) {
-    for (std::string* text : {&call.request, &call.request_body, &call.response, &call.response_body}) {
-      call.has_credentials |= masker->Mask(text);
-      for (const Secret& secret : secrets) {
-        call.has_credentials |= absl::StrReplaceAll({{secret.value, ToAbsl(kMasked)}}, text) > 0;
-      }
-    }
-  }
+  MaskCalls(secrets, masker, &calls);
   return WriteServiceCalls(Concat(directory, "/", kRequestsFile), calls, **trace);
 }
 

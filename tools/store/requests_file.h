@@ -11,7 +11,7 @@
 
 namespace gyre {
 
-// Adds each credential of a request or response to `masker`. Masks its values, and `secrets` of any length, everywhere.
+// `secrets` and `masker` are as in MaskCalls.
 // REQUIRES: the directory has the run's complete journal.
 absl::Status WriteRequestsFile(const std::string& directory, const Payloads& payloads,
                                const std::vector<Secret>& secrets, ValueMasker* masker);

@@ -176,7 +176,8 @@ void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
     for (std::string& arg : program->args) arg = expand_all(expand(arg));
     EditPathLists(&program->env, expand);
     RestoreBlanks(&program->env);
-    AddCallersVariables(&program->env);
+    const bool is_simulated = !record->config.properties || program != &record->config.properties->program;
+    if (is_simulated) AddCallersVariables(&program->env);
   }
   for (std::string* path : PathsOf(record)) *path = Absolute(*path, directory);
   for (std::string* text : TypedTextsOf(&record->config)) {

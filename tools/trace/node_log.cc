@@ -58,6 +58,15 @@ void AddLines(const std::string& path, uint32_t node, std::vector<LogLine>* line
 
 }  // namespace
 
+void ReplayNodeLog(const std::string& path, absl::FunctionRef<void(Instant time, std::string_view bytes)> written) {
+  const std::vector<Written> times = ReadTimes(Concat(path, ".times"));
+  const std::string log = ReadFile(Concat(path, ".log")).value_or("");
+  for (size_t i = 0; i < times.size() && times[i].offset < log.size(); ++i) {
+    const uint64_t end = i + 1 < times.size() ? times[i + 1].offset : log.size();
+    written(Instant(times[i].time), std::string_view(log).substr(times[i].offset, end - times[i].offset));
+  }
+}
+
 std::string AsText(const LogLine& line) { return LogLineInWords(line.text); }
 
 std::vector<LogLine> ReadNodeLogs(const std::string& directory, const std::vector<std::string>& nodes) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sim/base/time.h"
 
 namespace gyre {
@@ -20,6 +21,9 @@ struct LogLine {
 
 // Of the logs in `directory`; of long logs only the last kMostLogRead bytes. A log that is missing has no lines.
 std::vector<LogLine> ReadNodeLogs(const std::string& directory, const std::vector<std::string>& nodes);
+
+// Passes on each write of the whole log `path`, which lacks its ".log".
+void ReplayNodeLog(const std::string& path, absl::FunctionRef<void(Instant time, std::string_view bytes)> written);
 
 // The line as a sentence: of a structured one ({"level": ..., "msg": ...}) its message and then its other members.
 std::string AsText(const LogLine& line);

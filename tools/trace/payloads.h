@@ -13,6 +13,9 @@
 
 namespace gyre {
 
+// Bytes of packets that a run keeps in memory.
+inline constexpr size_t kMaxDecodedBytes = 128u << 20;
+
 class Payloads {
  public:
   // Packets beyond `max_bytes` are not kept.

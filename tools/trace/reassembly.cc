@@ -97,6 +97,7 @@ class TcpStreams {
     ServiceCall call{At(asked[0]).from, At(asked[0]).to, port_};
     call.request = std::move(exchange.request.head);
     call.request_body = std::move(exchange.request.body);
+    call.request_headers = exchange.request.header_lines;
     call.has_credentials = exchange.request.has_credentials || exchange.response.has_credentials;
     for (const WireMessage* message : {&exchange.request, &exchange.response}) {
       call.masked_values.insert(call.masked_values.end(), message->masked_values.begin(), message->masked_values.end());
@@ -130,6 +131,7 @@ class TcpStreams {
                    ServiceCall* call) const {
     call->response = std::move(response.head);
     call->response_body = std::move(response.body);
+    call->response_headers = response.header_lines;
     call->is_unfinished = !response.is_complete;
     // A server may send more on an idle connection, such as a TLS alert, and a stream has no last packet.
     auto last = response.is_complete ? packets.end() - 1 : packets.begin();
@@ -179,11 +181,16 @@ class TcpStreams {
 }  // namespace
 
 std::vector<ServiceCall> DecodeServiceCalls(const Trace& trace, const Payloads& payloads) {
-  std::map<ConnectionId, TcpStreams> connections;
   BodyReader bodies(trace);
+  return DecodeServiceCalls(trace, payloads, [&](uint32_t number) { return bodies.Read(number).value_or(""); });
+}
+
+std::vector<ServiceCall> DecodeServiceCalls(const Trace& trace, const Payloads& payloads,
+                                            absl::FunctionRef<std::string_view(uint32_t)> summary_of) {
+  std::map<ConnectionId, TcpStreams> connections;
   for (uint32_t i = 0; i < trace.messages.size(); ++i) {
     PacketSummary packet;
-    if (!trace.messages[i].is_packet || !ParseSummary(bodies.Read(i).value_or(""), &packet)) continue;
+    if (!trace.messages[i].is_packet || !ParseSummary(summary_of(i), &packet)) continue;
     if (packet.kind == Packet::Kind::kDatagram) continue;
     TcpStreams& streams = connections.try_emplace(packet.connection, trace).first->second;
     streams.Add(i, packet, payloads.BytesOf(trace.messages[i].id, packet));

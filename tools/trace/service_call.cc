@@ -28,6 +28,9 @@ constexpr std::pair<const char*, int64_t ServiceCall::*> kCallNumbers[] = {{"por
                                                                            {"received", &ServiceCall::received},
                                                                            {"answered", &ServiceCall::answered},
                                                                            {"ended", &ServiceCall::ended}};
+// These fields are written only to the file, and only if they are not 0.
+constexpr std::pair<const char*, int64_t ServiceCall::*> kHeaderLines[] = {
+    {"request_headers", &ServiceCall::request_headers}, {"response_headers", &ServiceCall::response_headers}};
 
 std::optional<ServiceCall> ServiceCallFromJson(const Json& json, const Trace& trace) {
   bool is_valid = true;
@@ -40,6 +43,7 @@ std::optional<ServiceCall> ServiceCallFromJson(const Json& json, const Trace& tr
   for (const auto& [name, member] : kCallTexts) call.*member = field(name, "").AsString();
   for (const auto& [name, member] : kCallNumbers) call.*member = field(name, 0).AsInt();
   for (const auto& [name, member] : kCallFlags) call.*member = json.Find(name) && field(name, false).AsBool();
+  for (const auto& [name, member] : kHeaderLines) call.*member = json.Find(name) ? field(name, 0).AsInt() : 0;
   call.has_credentials = field("masked", false).AsBool();
   const auto* outcome = std::find(std::begin(kCallOutcomes), std::end(kCallOutcomes), field("outcome", "").AsString());
   call.outcome = static_cast<ServiceCall::Outcome>(outcome - std::begin(kCallOutcomes));
@@ -74,6 +78,9 @@ absl::Status WriteServiceCalls(const std::string& path, const std::vector<Servic
     Json::Array packets;
     for (const uint32_t packet : call.packets) packets.emplace_back(uint64_t{packet});
     Json json = ToJson(call, trace);
+    for (const auto& [name, member] : kHeaderLines) {
+      if (call.*member > 0) json.Set(name, call.*member);
+    }
     json.Set("packets", std::move(packets));
     json.AppendTo(text);
     text += '\n';

@@ -50,6 +50,9 @@ struct ServiceCall {
   int64_t received = kNever;
   int64_t answered = kNever;
   int64_t ended = 0;
+  // The lines at the start of each body that are HTTP headers.
+  int64_t request_headers = 0;
+  int64_t response_headers = 0;
   std::vector<uint32_t> packets = {};  // numbers in the trace, ascending; never empty
 
   bool has_failed() const { return outcome == Outcome::kError || outcome >= Outcome::kRefused; }

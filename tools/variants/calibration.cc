@@ -63,7 +63,7 @@ absl::StatusOr<RunResult> RunVariant(const Variant& variant, RunSurroundings sur
   }
   *report = Json::ObjectOf({{"exercised", HasExercisedScript(variant.config, *result) && !restart.has_value()},
                             {"unreached", restart.has_value() ? restart->node : ""},
-                            {"successes", SuccessesOf(result->simulation.history)},
+                            {"successes", SuccessesOf(*result)},
                             {"missed", Json::Array(missed.begin(), missed.end())},
                             {"length", (result->simulation.end - result->simulation.main_start).ns()},
                             {"followed", follower && has_begun ? FollowedToJson(follower->Followed()) : Json()}});

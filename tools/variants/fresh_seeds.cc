@@ -46,7 +46,7 @@ std::vector<VariantRun> FreshSeeds::Run(const std::vector<RunConfig>& configs, c
   TrialRequest request = {.describe = trials->describe};
   request.run = [](size_t, const RunConfig& config, const RunSurroundings& surroundings, Json* report) {
     absl::StatusOr<RunResult> result = gyre::Run(config, surroundings);
-    if (result.ok()) *report = SuccessesOf(result->simulation.history);
+    if (result.ok()) *report = SuccessesOf(*result);
     return result;
   };
   const auto make = [&](size_t i) { return configs[open[i]]; };

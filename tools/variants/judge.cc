@@ -41,7 +41,10 @@ ScenarioRun ScenarioRunOf(const Recorded& recorded, const RunRecord& replay, con
       result.simulation.reason != EndReason::kCompleted) {
     return {summary, kDecided};
   }
-  if (summary.valid == Validity::kValid) return {summary, kPasses, DidFarLess(recorded, replay)};
+  const RunSummary& saved = recorded.record.result;
+  const bool is_same_run = !recorded.failure->identity.events.empty() && summary.digest == saved.digest &&
+                           summary.call_digest == saved.call_digest;
+  if (summary.valid == Validity::kValid) return {summary, kPasses, DidFarLess(recorded, replay), is_same_run};
   if (summary.valid == Validity::kInvalid && IsOtherBug(recorded.failure->identity, summary))
     return {summary, kOtherBug};
   const bool has_doubt = std::ranges::any_of(result.simulation.findings, &RunFinding::casts_doubt);
@@ -74,6 +77,8 @@ ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, Sce
   VariantSearch search = SearchVariants(recorded, config, replay, options);
   if (Interrupted()) return {alone};
   if (run.did_less) search.doubt = "the command did far less than in the saved run, so it may have skipped its check";
+  if (run.is_same_run)
+    search.doubt = "the nodes did exactly what they did in the failing run, so only the check has changed";
   if (search.same.has_value()) return {kStillFails, search, search.same};
   if (run.end == ScenarioRun::End::kOtherProblem || (alone == kFailsDifferently && !search.passing))
     return {alone, search};

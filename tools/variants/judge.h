@@ -22,7 +22,8 @@ struct ScenarioRun {
 
   RunSummary summary = {};
   End end = End::kDecided;
-  bool did_less = false;  // a script made far fewer system calls than in the recorded run
+  bool did_less = false;     // a script made far fewer system calls than in the recorded run
+  bool is_same_run = false;  // as the one that violated a property
 };
 
 // `has_changed` covers the program, its inputs and gyre's rules.

@@ -8,9 +8,13 @@
 
 #include "sim/base/concat.h"
 #include "tools/run/first_problem.h"
+#include "tools/run/run_events.h"
 
 namespace gyre {
 namespace {
+
+constexpr char kShapesKey[] = "/events";
+constexpr char kLabelsKey[] = "/labels";
 
 void AddResultFields(const Json& json, std::set<std::string>* names) {
   constexpr size_t kMaxNames = 1000;
@@ -23,7 +27,8 @@ void AddResultFields(const Json& json, std::set<std::string>* names) {
 
 }  // namespace
 
-Json SuccessesOf(const History& history) {
+Json SuccessesOf(const RunResult& result) {
+  const History& history = result.simulation.history;
   std::map<std::string_view, std::pair<bool, std::set<std::string>>> kinds;
   const size_t first_fault = FirstFaultIn(history);
   for (size_t i = 0; i < history.size(); ++i) {
@@ -32,13 +37,20 @@ Json SuccessesOf(const History& history) {
     after_fault = after_fault || history.pair(i) > first_fault;
     AddResultFields(history[i].value, &fields);
   }
+  kinds[kShapesKey].second = result.event_shapes;
   Json::Object all;
   for (const auto& [f, seen] : kinds)
     all.emplace_back(f, Json::Array{seen.first, Json::Array(seen.second.begin(), seen.second.end())});
+  Json::Object labels;
+  for (const AssertionSeen& seen : result.simulation.coverage.assertions) {
+    if (seen.kind == kRequiredLabel) labels.emplace_back(seen.message, seen.met);
+  }
+  all.emplace_back(kLabelsKey, std::move(labels));
   return all;
 }
 
-WitnessCheck::WitnessCheck(const Failure& saved, const RunConfig& scenario) : steps_(saved.witness) {
+WitnessCheck::WitnessCheck(const Failure& saved, const RunConfig& scenario)
+    : steps_(saved.witness), is_of_events_(!saved.events.empty()), events_(saved.events), saved_labels_(saved.labels) {
   const std::vector<ScriptedOp> ops = scenario.script.value_or(Script()).main;
   for (const ScriptedOp& op : ops) {
     // An older file has no witness, so each operation that succeeded stands in for it.
@@ -56,17 +68,33 @@ WitnessCheck::WitnessCheck(const Failure& saved, const RunConfig& scenario) : st
 }
 
 void WitnessCheck::Add(const Json& successes) {
+  const auto has = [&](const std::string& f, const std::string& name) {
+    const Json* seen = successes.Find(f);
+    return seen != nullptr && std::ranges::count(seen->AsArray()[1].AsArray(), Json(name)) > 0;
+  };
+  if (const Json* labels = is_of_events_ ? successes.Find(kLabelsKey) : nullptr) {
+    for (const auto& [name, is_met] : labels->AsObject()) labels_[name] |= is_met.AsBool();
+  }
+  std::erase_if(events_, [&](const std::string& shape) { return has(kShapesKey, shape); });
   std::erase_if(steps_, [&](const WitnessStep& step) {
     const Json* seen = successes.Find(step.f);
     return seen != nullptr && (seen->AsArray()[0].AsBool() || !step.after_fault);
   });
-  std::erase_if(fields_, [&](const NeededField& needed) {
-    const Json* seen = successes.Find(needed.f);
-    return seen != nullptr && std::ranges::count(seen->AsArray()[1].AsArray(), Json(needed.field)) > 0;
-  });
+  std::erase_if(fields_, [&](const NeededField& needed) { return has(needed.f, needed.field); });
 }
 
 std::string WitnessCheck::Missing() const {
+  if (!events_.empty()) {
+    return events_[0] == kAnyEventShape
+               ? "the failure showed in check_events, which no longer runs"
+               : Concat("the failure showed in events like '", events_[0], "', which check_events no longer gets");
+  }
+  // A label that the failing run lacked may be rare. It counts only if the check has no other sign of life.
+  const bool has_label = std::ranges::any_of(labels_, [](const auto& each) { return each.second; });
+  for (const auto& [name, is_met] : labels_) {
+    if (!is_met && (!has_label || std::ranges::count(saved_labels_, name) > 0))
+      return Concat("no run had the required label '", name, "'");
+  }
   if (!steps_.empty()) {
     return Concat("the failure showed in '", steps_[0].f, "', which never succeeded",
                   steps_[0].after_fault ? " after a fault" : "");

@@ -17,6 +17,7 @@ DecodedConversation DecodeConversation(const Conversation& conversation) {
       exchange.is_undecoded |= exchange.request.exists() && exchange.response.exists() &&
                                exchange.response.begin < conversation.ServerBytesBefore(exchange.request.begin);
       for (WireMessage* message : {&exchange.request, &exchange.response}) {
+        if (UnmaskedDecoding::is_active()) continue;
         message->has_credentials |= MaskCredentials(&message->head, &message->masked_values);
         message->has_credentials |= MaskCredentials(&message->body, &message->masked_values);
       }

@@ -22,7 +22,17 @@ size_t Conversation::ServerBytesBefore(size_t offset) const {
   return std::prev(std::upper_bound(turns_.begin(), turns_.end(), std::pair(offset, SIZE_MAX)))->second;
 }
 
+static thread_local bool is_decoding_unmasked = false;
+UnmaskedDecoding::UnmaskedDecoding() { is_decoding_unmasked = true; }
+UnmaskedDecoding::~UnmaskedDecoding() { is_decoding_unmasked = false; }
+bool UnmaskedDecoding::is_active() { return is_decoding_unmasked; }
+
+void WireMessage::MaskStatement() {
+  if (!is_decoding_unmasked) has_credentials |= MaskSqlLiterals(&head, &masked_values);
+}
+
 std::string_view WireMessage::Mask(std::string_view value) {
+  if (is_decoding_unmasked) return value;
   has_credentials = true;
   masked_values.emplace_back(value.substr(0, kMaxWireText));
   return kMasked;

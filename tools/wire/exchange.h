@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -33,6 +34,16 @@ class Conversation {
   std::vector<std::pair<size_t, size_t>> turns_;  // the sizes of both streams before each send of the client
 };
 
+// While it lives, the decoders of this thread mask no credentials. Their texts then must not be stored or printed.
+class UnmaskedDecoding {
+ public:
+  UnmaskedDecoding();
+  ~UnmaskedDecoding();
+  UnmaskedDecoding(const UnmaskedDecoding&) = delete;
+  UnmaskedDecoding& operator=(const UnmaskedDecoding&) = delete;
+  static bool is_active();
+};
+
 // A request or a response. Its texts come from a user's program, and are not escaped.
 struct WireMessage {
   size_t begin = 0;  // offsets in its direction's stream
@@ -43,10 +54,13 @@ struct WireMessage {
   bool is_complete = true;       // false if its stream ends before it does
   bool has_credentials = false;  // its bytes have a secret that its texts lack
   std::vector<std::string> masked_values = {};
+  int64_t header_lines = 0;  // at the start of `body`
 
   bool exists() const { return end > begin; }
   // Records a credential, and returns the text to show instead.
   std::string_view Mask(std::string_view value);
+  // Masks the string literals of a head that is an SQL statement about a credential.
+  void MaskStatement();
 };
 
 // A request lacks a response if none was sent. A response lacks a request if the server pushed it.

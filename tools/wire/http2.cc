@@ -142,7 +142,7 @@ WireMessage MessageOfHalf(const Http2Half& half, bool is_login) {
   AppendPart(" ", half.path, &message.head);
   AppendPart(": ", half.grpc_message, &message.head);
   const std::string content = half.is_grpc ? GrpcMessagesText(half.content) : TextOrSize(half.content);
-  AppendPart("\n", is_login ? kMasked : content, &message.body);
+  AppendPart("\n", is_login && !UnmaskedDecoding::is_active() ? kMasked : content, &message.body);
   message.has_credentials |= is_login;
   return message;
 }

@@ -23,12 +23,13 @@ void AddHttpHeader(std::string_view name, std::string_view value, WireMessage* m
   const bool is_key = lower.ends_with("-key") && !absl::StrContains(lower, "idempotency");
   const bool is_secret = IsCredentialName(name) || is_key || absl::StrContains(lower, "auth-") ||
                          absl::StrContains(lower, "session") || value.starts_with("Bearer ");
-  if (is_secret) message->Mask(value);
+  const std::string_view shown = is_secret ? message->Mask(value) : value;
   // Other messages have the token without its scheme.
   if (value.starts_with("Bearer ")) message->Mask(value.substr(value.find(' ') + 1));
   const auto matches = [&](std::string_view prefix) { return lower.starts_with(prefix); };
   if (lower == "te" || std::any_of(std::begin(kRoutinePrefixes), std::end(kRoutinePrefixes), matches)) return;
-  AppendPart("\n", Concat(name, ": ", is_secret ? kMasked : value), &message->body);
+  AppendPart("\n", Concat(name, ": ", shown), &message->body);
+  ++message->header_lines;
 }
 
 }  // namespace gyre

@@ -220,7 +220,7 @@ class MysqlSession {
       request.head = command == kComPing ? "ping" : Concat("command ", int{command});
       request.has_credentials = command == kComChangeUser;
     }
-    request.has_credentials |= MaskSqlLiterals(&request.head, &request.masked_values);
+    request.MaskStatement();
     if (command == kComFetch) {
       ReadRows(&reply, true, *statement, &response);
     } else if (command == kComQuery || command == kComExecute) {

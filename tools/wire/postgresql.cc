@@ -271,7 +271,7 @@ class PgSession {
         request.head = parsed_.empty() ? "sync" : "prepare";
         AppendPart(" ", parsed_, &request.head);
       }
-      request.has_credentials |= MaskSqlLiterals(&request.head, &request.masked_values);
+      request.MaskStatement();
       response.is_complete |= response.is_error;  // a fatal error ends the connection
       if (response.exists() && response.is_complete && response.head.empty()) response.head = "OK";
       exchange_.is_undecoded = is_lost_;

@@ -82,6 +82,7 @@ bool ReadRespSnapshot(WireReader* reader, WireMessage* message) {
 // Masks all that follows AUTH, which is also an option of HELLO and MIGRATE, or the name of a password setting.
 void MaskRedisLogin(WireMessage* message) {
   constexpr std::string_view kWords[] = {"auth", "auth-pass", "auth2", "masterauth", "requirepass", "setuser"};
+  if (UnmaskedDecoding::is_active()) return;
   const std::string lower = absl::AsciiStrToLower(message->head);
   for (const absl::string_view word : absl::StrSplit(lower, ' ')) {
     if (std::find(std::begin(kWords), std::end(kWords), ToStd(word)) == std::end(kWords)) continue;
@@ -99,7 +100,7 @@ void MaskRedisRead(const WireMessage& request, WireMessage* response) {
   if (!absl::StrContains(command, "GET") || response->is_error || response->head == "(nil)") return;
   for (const absl::string_view word : absl::StrSplit(ToAbsl(head), ' ')) {
     if (!IsCredential(ToStd(word), response->head)) continue;
-    response->head = response->Mask(response->head);
+    response->head = std::string(response->Mask(response->head));
   }
 }
 

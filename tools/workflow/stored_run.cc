@@ -31,8 +31,6 @@ namespace {
 
 // Messages and packets of a failed run from which on its stories are written with it: they take longer than 200 ms.
 constexpr uint64_t kManyMessages = 200'000;
-// Bytes of packets that a run keeps in memory, to decode them if it fails.
-constexpr size_t kMaxDecodedBytes = 128u << 20;
 
 // What surrounds the second run of a doublecheck and must not matter: variables in gyre's own environment and
 // shifted descriptors. The host does the rest (RunSurroundings::differ).
@@ -151,7 +149,8 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
       Concat(directory, "/", kPicturesDirectory), run.result.simulation.history, run.result.anomalies, &counts);
   run.files.Update(pictures.status());
   if (pictures.ok() && !pictures->empty()) run.picture = pictures->front().substr(directory.size());
-  const bool needs_requests = !interrupted && (run.status != ExitStatus::kValid || options.decode_valid);
+  const bool needs_requests =
+      !interrupted && (run.status != ExitStatus::kValid || options.decode_valid || run.result.properties.has_value());
   if (run.files.ok() && needs_requests && run.result.simulation.packets > 0) {
     run.files.Update(WriteRequestsFile(directory, payloads, config.secrets, &run.masker));
   }

@@ -159,7 +159,7 @@ class ValueFollower {
   // A counter's value is a sum, which no message carries. Without a trail, the best leads are the last messages that
   // the network disturbed.
   void ScoreDisturbed() {
-    if (!messages_.empty() || trace_.has_packets) return;
+    if (!messages_.empty() || trace_.has_packets || !story_.named_events.empty()) return;
     const size_t end = trace_.FirstSent(end_.ns() + 1);
     std::map<std::pair<Link, bool>, double> later;
     for (auto i = static_cast<uint32_t>(end); i-- > end - std::min(end, kMaxScannedMessages);) {

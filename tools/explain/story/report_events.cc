@@ -240,6 +240,7 @@ std::vector<ReportEvent> ReportEventsOf(const Story& story, const Evidence& evid
     }
   }
   for (const uint32_t number : trail.messages) {
+    if (story.named_calls.contains(evidence.calls().CallOf(number))) continue;
     events.push_back(MessageEvent(number, story, evidence));
     events.back().note = DeliveryNote(*evidence.trace(), number, trail);
     if (events.back().note.empty()) continue;
@@ -254,6 +255,7 @@ std::vector<ReportEvent> ReportEventsOf(const Story& story, const Evidence& evid
     }
   }
   for (const uint32_t i : trail.lines) events.push_back(LogEvent(i, evidence));
+  MergeEvents(story.named_events, &events);
   MergeEvents(story.context, &events);
   MergeEvents(story.experiments.extra, &events);
   if (evidence.trace() != nullptr) AddRequestsOfReplies(story, evidence, &events);

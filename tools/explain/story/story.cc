@@ -246,6 +246,10 @@ Story TellAnomaly(const Anomaly& anomaly, const std::string& text, const Evidenc
   story.reason = text;
   story.witness = anomaly.witness;
   story.assertion = AssertionIn(anomaly.witness);
+  if (TellEvents(anomaly, evidence, &story)) {
+    AddSurroundings(evidence, true, &story);
+    return story;
+  }
   AddObjects(anomaly.witness, &story);
   if (!TellWell(anomaly, evidence, &story) && !TellCommand(anomaly, evidence, &story) &&
       !TellSerial(anomaly, evidence, &story)) {

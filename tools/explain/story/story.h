@@ -78,6 +78,8 @@ struct Story {
   bool has_crash_stack = false;
   uint32_t first_dying_line = UINT32_MAX;  // of the evidence's log: a dead node's error, which its crash report follows
   std::vector<ReportEvent> context;  // the events that follow the needed faults
+  std::vector<ReportEvent> named_events;  // by a violation in check_events
+  std::set<uint32_t> named_calls;         // among those
   Experiments experiments;
 };
 

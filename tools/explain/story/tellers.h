@@ -21,6 +21,8 @@ bool TellAnswer(const Anomaly& anomaly, const Evidence& evidence, Story* story);
 bool TellCommand(const Anomaly& anomaly, const Evidence& evidence, Story* story);
 // An anomaly of the serial checker.
 bool TellSerial(const Anomaly& anomaly, const Evidence& evidence, Story* story);
+// A violation in check_events.
+bool TellEvents(const Anomaly& anomaly, const Evidence& evidence, Story* story);
 // Whatever the witness names, in the words that all anomalies have (tools/explain/words).
 void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story);
 

@@ -2,7 +2,9 @@
 #include "checkers/user_call.h"
 #include "sim/base/concat.h"
 #include "tools/base/plural.h"
+#include "tools/base/time_words.h"
 #include "tools/explain/words/anomaly.h"
+#include "tools/explain/words/event_words.h"
 #include "tools/explain/words/sentence.h"
 
 namespace gyre {
@@ -54,11 +56,18 @@ void AddNamedCalls(Facts& facts, AnomalyWords* words) {
   const std::vector<uint32_t> positions = facts.Operations("ops");
   for (size_t i = 0; i < positions.size() && i < kMaxShown; ++i) words->drawing += CallLine(facts, positions[i]);
   if (positions.size() > kMaxShown) words->drawing += Concat("\n  and ", positions.size() - kMaxShown, " more");
+  if (!facts.Has("events")) return;
+  constexpr size_t kEventColumns = 160;
+  for (const Json& event : facts.List("events")) {
+    words->drawing +=
+        Concat("\n  ", ReportTime(NumberInEvent(event, "time_ns")), "  ", EventInWords(event, kEventColumns));
+  }
 }
 
 constexpr AnomalyRow kUserAnomalies[] = {
     {"invariant-violated", "{text message} ({text where})", "", AddNamedCalls},
     {"invariant-violated", "{text message}", "", AddNamedCalls},
+    {"events-not-checked", "{text reason}"},
     {"no-final-result", "no final operation succeeded, so the final check did not run"},
     {"too-many-states",
      "the search reached its limit for key {key}, after {states} states of the model. The key has {count} operations, "

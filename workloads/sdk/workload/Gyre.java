@@ -22,7 +22,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 
@@ -32,6 +34,8 @@ import java.util.function.Supplier;
  *
  * <p>Operations, results and states are JSON values: a Map, List, String, Boolean, number or null. A number from gyre
  * is a Long, a BigInteger if it is larger, or a Double if it has a fraction.
+ *
+ * <p>Longer than 600 lines: users copy this library as one file.
  */
 public final class Gyre {
     private Gyre() {}
@@ -51,7 +55,7 @@ public final class Gyre {
         public Unavailable(String message) { super(message); }
     }
 
-    /** Throw it in check or checkFinal, with the operations of the history that prove the violation. */
+    /** Throw it in a check, with the operations of the history or the events that prove the violation. */
     @SuppressWarnings("serial")
     public static class Violation extends AssertionError {
         private final List<Op> ops;
@@ -62,7 +66,7 @@ public final class Gyre {
         }
     }
 
-    /** An operation: "f", its arguments, and the fields that gyre adds. */
+    /** An event, or an operation: "f", its arguments, and the fields that gyre adds. */
     @SuppressWarnings("serial")
     public static final class Op extends LinkedHashMap<String, Object> {
         /** For example, {@code Op.of("add", "key", 1, "n", 5)}. */
@@ -73,6 +77,9 @@ public final class Gyre {
         public String string(String field) { return (String) get(field); }
 
         public long integer(String field) { return ((Number) get(field)).longValue(); }
+
+        /** A field that is an object, such as the "body" of an event. */
+        public Op part(String field) { return (Op) get(field); }
 
         private Op with(Object... namesAndValues) {
             for (int i = 0; i < namesAndValues.length; i += 2) put((String) namesAndValues[i], namesAndValues[i + 1]);
@@ -123,6 +130,10 @@ public final class Gyre {
         protected List<String> nodes = List.of();
         /** Exceptions of invoke, or their causes, that count as Fail. */
         protected List<Class<? extends Throwable>> definite = List.of();
+        /** The kinds of events that checkEvents gets. Empty: all. */
+        protected List<String> eventKinds = List.of();
+        /** A sweep warns about each of these that no seed counts. */
+        protected List<String> requiredLabels = List.of();
 
         protected Op generate(Draw draw) { throw new UnsupportedOperationException(); }
 
@@ -133,6 +144,8 @@ public final class Gyre {
         protected void check(List<Op> history) {}
 
         protected void checkFinal(List<Op> history, Op op) {}
+
+        protected void checkEvents(List<Op> events) {}
 
         protected void setup(String node) throws Exception {}
 
@@ -152,6 +165,12 @@ public final class Gyre {
             if (to.get(1) != null && real(to.get(1)) - real(from.get(0)) < seconds) return false;
             return choose(false, true);
         }
+    }
+
+    /** For generate and checks: notes that this case occurred. A sweep shows the share of seeds that had each label. */
+    public static void label(String name) {
+        if (System.getenv("GYRE_WORKLOAD_FD") == null) exitWith(new Error("Gyre.label works only in generate and in checks"));
+        LABELS.add(name);
     }
 
     /** Serves gyre's requests, and does not return. Call it from main: {@code Gyre.run(Seats::new)}. */
@@ -194,6 +213,7 @@ public final class Gyre {
 
     private static BufferedReader input;
     private static OutputStream output;
+    private static final Set<String> LABELS = ConcurrentHashMap.newKeySet(); // since the last response
 
     /** Java has no public way to use an inherited file descriptor, and Linux cannot reopen a socket through /proc. */
     private static FileDescriptor descriptorOf(int number) throws ReflectiveOperationException {
@@ -291,23 +311,28 @@ public final class Gyre {
                 + ", or make it private");
     }
 
-    private static Op describe(Workload<?> workload) {
+    private static Op describe(Workload<?> workload, Op request) {
         for (Class<?> type = workload.getClass(); type != Workload.class; type = type.getSuperclass()) {
             for (Method method : type.getDeclaredMethods()) {
                 String name = method.getName();
-                if (name.equals("check_final") || name.equals("close_client") || name.equals("setUp")) {
-                    throw new IllegalStateException("gyre does not use " + name + ": its methods are called checkFinal, "
-                            + "closeClient and setup");
+                if (List.of("check_events", "check_final", "close_client", "setUp").contains(name)) {
+                    throw new IllegalStateException("gyre does not use " + name + ": its methods are called checkEvents, "
+                            + "checkFinal, closeClient and setup");
                 }
             }
         }
         List<String> methods = new ArrayList<>();
         for (String name : List.of("generate", "invoke", "step", "check")) if (overrides(workload, name)) methods.add(name);
         if (overrides(workload, "checkFinal")) methods.add("check_final");
+        if (overrides(workload, "checkEvents")) methods.add("check_events");
+        if (methods.contains("check_events") && !request.containsKey("has_events")) {
+            throw new IllegalStateException("This library is newer than gyre, which would not call checkEvents. Update gyre.");
+        }
         for (String name : List.of("setup", "connect", "closeClient")) overrides(workload, name);
         return object("version", 1, "methods", methods, "initial", workload.initial, "timed", workload.timed,
                 "final", workload.finalOps, "checker", workload.checker, "checker_options", workload.checkerOptions,
-                "nodes", workload.nodes, "keep_clients", workload.keepClients);
+                "nodes", workload.nodes, "keep_clients", workload.keepClients, "event_kinds", workload.eventKinds,
+                "required_labels", workload.requiredLabels);
     }
 
     private static Op violationIn(Workload<?> workload, List<Op> history) {
@@ -320,17 +345,31 @@ public final class Gyre {
             }
             return null;
         } catch (AssertionError error) {
-            List<Long> ops = new ArrayList<>();
-            if (error instanceof Violation violation) for (Op op : violation.ops) ops.add(op.integer("index"));
-            if (checked != null) ops.add(checked.integer("index"));
-            List<String> places = new ArrayList<>();
-            for (StackTraceElement frame : error.getStackTrace()) {
-                if (frame.getClassName().equals(Gyre.class.getName()) && !places.isEmpty()) break;
-                if (isOwn(frame, workload)) places.add(frame.getFileName() + ":" + frame.getLineNumber());
-            }
-            return object("message", error.getMessage() == null ? "an assertion failed" : error.getMessage(),
-                    "ops", ops, "where", places.isEmpty() ? "" : places.remove(0), "callers", places);
+            return violationOf(error, workload, "ops", checked);
         }
+    }
+
+    private static Op violationInEvents(Workload<?> workload, List<Op> events) {
+        try {
+            workload.checkEvents(events);
+            return null;
+        } catch (AssertionError error) {
+            return violationOf(error, workload, "events", null);
+        }
+    }
+
+    /** The field {@code named} gets the indexes of the operations or events. */
+    private static Op violationOf(AssertionError error, Workload<?> workload, String named, Op checked) {
+        List<Long> indexes = new ArrayList<>();
+        if (error instanceof Violation violation) for (Op op : violation.ops) indexes.add(op.integer("index"));
+        if (checked != null) indexes.add(checked.integer("index"));
+        List<String> places = new ArrayList<>();
+        for (StackTraceElement frame : error.getStackTrace()) {
+            if (frame.getClassName().equals(Gyre.class.getName()) && !places.isEmpty()) break;
+            if (isOwn(frame, workload)) places.add(frame.getFileName() + ":" + frame.getLineNumber());
+        }
+        return object("message", error.getMessage() == null ? "an assertion failed" : error.getMessage(),
+                named, indexes, "where", places.isEmpty() ? "" : places.remove(0), "callers", places);
     }
 
     /** The workload outside the simulation. */
@@ -338,17 +377,20 @@ public final class Gyre {
     private static <S> void serveModel(Workload<S> workload) {
         while (true) {
             Op request = receive();
-            switch (request.string("type")) {
-                case "describe" -> send(object("workload", describe(workload)));
-                case "generate" -> send(object("op", workload.generate(new Draw(request.integer("index")))));
+            Op response = switch (request.string("type")) {
+                case "describe" -> object("workload", describe(workload, request));
+                case "generate" -> object("op", workload.generate(new Draw(request.integer("index"))));
                 case "step" -> {
                     Step<S> step = workload.step((S) request.get("state"), (Op) request.get("op"));
                     Op next = object("state", step.state());
-                    send(object("next", step.result() == ANY ? next : next.with("result", step.result())));
+                    yield object("next", step.result() == ANY ? next : next.with("result", step.result()));
                 }
-                case "check" -> send(object("violation", violationIn(workload, (List<Op>) request.get("history"))));
+                case "check" -> object("violation", violationIn(workload, (List<Op>) request.get("history")));
+                case "check_events" -> object("violation", violationInEvents(workload, (List<Op>) request.get("events")));
                 default -> throw new IllegalStateException("gyre is newer than this library. Update the library.");
-            }
+            };
+            send(LABELS.isEmpty() ? response : response.with("labels", List.copyOf(LABELS)));
+            LABELS.clear();
         }
     }
 

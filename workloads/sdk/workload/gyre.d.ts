@@ -14,6 +14,20 @@ export type Recorded<Op, Result = Json> = Op & { index: number; client: number; 
   | { outcome: 'fail' | 'unknown'; result?: undefined; error: string }
 );
 
+/** An event of the run. docs/reference/properties.md describes the fields. Times are in seconds. */
+export type Event<Body = { type: string; [name: string]: Json }, Op = { f: string }, Result = Json> = { index: number; time: number } & (
+  | { kind: 'send' | 'receive'; node: string; from: string; to: string; id: number; body: Body }
+  | { kind: 'drop'; node: string; from: string; to: string; id: number; body: Body; reason: string }
+  | { kind: 'request'; node: string; from: string; to: string; id: number; port: number; protocol: string; request: string;
+      request_headers: Record<string, string>; request_body: string; response: string; response_headers: Record<string, string>;
+      response_body: string; outcome: string; connection: number; received: number | null; end: number }
+  | { kind: 'log' | 'exit'; node: string; text: string }
+  | { kind: 'start'; node: string }
+  | { kind: 'fault'; node: null; body: { f: string; [name: string]: Json } }
+  | { kind: 'operation'; node: string | null;
+      op: Op & { outcome: 'ok' | 'fail' | 'unknown'; result?: Result; error?: Json; client: number; time: Time; final: boolean } }
+);
+
 /** As the expected result of `step`: every result is allowed. */
 export declare const ANY: unique symbol;
 
@@ -23,7 +37,7 @@ export declare class Fail extends Error {}
 /** A Fail that means that the system is down, such as HTTP 503. The recovery check does not accept it. */
 export declare class Unavailable extends Fail {}
 
-/** Throw it in `check` or `checkFinal`, with the operations of the history that prove the violation. */
+/** Throw it in a check, with the operations of the history or the events that prove the violation. */
 export declare class Violation extends Error {
   constructor(message: string, ...ops: { index: number }[]);
 }
@@ -60,12 +74,17 @@ export declare class Workload<Op extends { f: string } = { f: string; [name: str
   nodes: readonly string[];
   /** Codes of errors of `invoke`, or of their causes, that count as Fail: 'ECONNREFUSED'. */
   definite: readonly string[];
+  /** The kinds of events that `checkEvents` gets. Empty: all. */
+  eventKinds: readonly string[];
+  /** A sweep warns about each of these that no seed counts. */
+  requiredLabels: readonly string[];
 
   generate?(draw: Draw<Op, Result>): Op;
   invoke?(node: string, op: Op): Result | Promise<Result>;
   step?(state: State, op: Performed<Op, Result>): Step<State, Result>;
   check?(history: Recorded<Op, Result>[]): void;
   checkFinal?(history: Recorded<Op, Result>[], op: Recorded<Op, Result> & { outcome: 'ok' }): void;
+  checkEvents?(events: Event<unknown, Op, Result>[]): void;
   setup?(node: string): unknown;
   connect?(node: string): unknown;
   closeClient?(): unknown;
@@ -75,6 +94,9 @@ export declare class Workload<Op extends { f: string } = { f: string; [name: str
   /** For `step`: whether `seconds` have passed between two `op.time`. gyre tries both if both are possible. */
   elapsed(since: Time, now: Time, seconds: number): boolean;
 }
+
+/** For `generate` and checks: notes that this case occurred. A sweep shows the share of seeds that had each label. */
+export declare function label(name: string): void;
 
 /** Serves gyre's requests. Call it at the end of your program, with your subclass of Workload. */
 export declare function main<Op extends { f: string }, State, Result>(workload: new () => Workload<Op, State, Result>): void;

@@ -1,6 +1,8 @@
 // The library for workload programs: your own operations and your own checks. Fill in a Workload, and call its
 // Main. Operations, results and states are JSON values. A panic is a mistake in the workload.
 // docs/reference/workload-programs.md describes all functions.
+//
+// Longer than 600 lines: users copy this library as one file.
 
 package main
 
@@ -24,8 +26,8 @@ import (
 	"unicode/utf8"
 )
 
-// Op is an operation: "f", its arguments, and the fields that gyre adds. Numbers from gyre are float64. An integer that
-// a float64 would round is an int64 or a uint64 instead.
+// Op is an event, or an operation: "f", its arguments, and the fields that gyre adds. Numbers from gyre are float64. An
+// integer that a float64 would round is an int64 or a uint64 instead.
 type Op map[string]any
 
 func (op Op) Str(field string) string { return op[field].(string) }
@@ -35,6 +37,12 @@ func (op Op) Int(field string) int {
 		return int(exact)
 	}
 	return int(op[field].(float64))
+}
+
+// Part returns a field that is an object, such as the "body" of an event. It returns nil if there is none.
+func (op Op) Part(field string) Op {
+	part, _ := op[field].(map[string]any)
+	return part
 }
 
 // ErrFail is for Invoke to wrap or return if the operation did not take effect and never will.
@@ -51,7 +59,7 @@ type anyResult struct{}
 // Invoker runs one operation inside the simulation. After an error, the outcome is unknown, unless it is definite.
 type Invoker func(node string, op Op) (any, error)
 
-// Workload has a model with states of type S. Each field is optional, except Generate and one of Invoke and Connect.
+// Workload has a model with states of type S. For -w, it needs Generate and one of Invoke and Connect.
 type Workload[S any] struct {
 	Generate func(draw Draw) Op
 	Invoke   Invoker
@@ -73,6 +81,10 @@ type Workload[S any] struct {
 
 	Checker        string // The name of a built-in checker.
 	CheckerOptions map[string]any
+
+	CheckEvents    func(events []Op) *Violation
+	EventKinds     []string // The kinds of events that CheckEvents gets; by default all.
+	RequiredLabels []string // A sweep warns about each of these that no seed counts.
 }
 
 // Violation is the result of a check that fails.
@@ -83,7 +95,7 @@ type Violation struct {
 	Callers []string `json:"callers"`
 }
 
-// Violated takes the operations of the history that prove the violation.
+// Violated takes the operations of the history, or the events, that prove the violation.
 func Violated(message string, ops ...Op) *Violation {
 	_, file, line, _ := runtime.Caller(1)
 	violation := &Violation{strings.ToValidUTF8(message, "?"), []int{}, fmt.Sprintf("%s:%d", filepath.Base(file), line), []string{}}
@@ -116,6 +128,17 @@ func (Draw) Choice(options ...any) any {
 
 // Earlier returns an earlier successful operation with that "f", including its "result", or nil.
 func (Draw) Earlier(f string) Op { return ask[Op](Op{"earlier": f}) }
+
+// CountLabel is for Generate and checks: it notes that this case occurred. A sweep shows the share of seeds that had
+// each label.
+func CountLabel(name string) {
+	if os.Getenv("GYRE_WORKLOAD_FD") == "" {
+		panic("CountLabel works only in Generate and in checks")
+	}
+	labelsForGyre.Store(name, true)
+}
+
+var labelsForGyre sync.Map // since the last response
 
 // Choose is for Step, if the system is free to pick any of the options. gyre tries all of them.
 func Choose[T any](options ...T) T { return options[ask[int](Op{"draw": len(options)})] }
@@ -355,13 +378,15 @@ func differsOnlyInNil(expected, result any) bool {
 func (w Workload[S]) describe() Op {
 	methods := []string{}
 	for name, has := range map[string]bool{"generate": w.Generate != nil, "invoke": w.Invoke != nil || w.Connect != nil,
-		"step": w.Step != nil, "check": w.Check != nil, "check_final": w.CheckFinal != nil} {
+		"step": w.Step != nil, "check": w.Check != nil, "check_final": w.CheckFinal != nil,
+		"check_events": w.CheckEvents != nil} {
 		if has {
 			methods = append(methods, name)
 		}
 	}
 	return Op{"version": 1, "methods": methods, "initial": w.Initial, "timed": w.Timed, "final": w.Final,
-		"checker": w.Checker, "checker_options": w.CheckerOptions, "nodes": w.Nodes, "keep_clients": w.KeepClients}
+		"checker": w.Checker, "checker_options": w.CheckerOptions, "nodes": w.Nodes, "keep_clients": w.KeepClients,
+		"event_kinds": w.EventKinds, "required_labels": w.RequiredLabels}
 }
 
 func (w Workload[S]) violationIn(history []Op) *Violation {
@@ -383,34 +408,56 @@ func (w Workload[S]) violationIn(history []Op) *Violation {
 }
 
 type modelRequest[S any] struct {
-	Type    string
-	Index   int
-	State   S
-	Op      Op
-	History []Op
+	Type      string
+	Index     int
+	State     S
+	Op        Op
+	History   []Op
+	Events    []Op
+	HasEvents bool `json:"has_events"`
+}
+
+func (w Workload[S]) responseTo(request modelRequest[S]) Op {
+	switch request.Type {
+	case "describe":
+		if w.CheckEvents != nil && !request.HasEvents {
+			panic("This library is newer than gyre, which would not call CheckEvents. Update gyre.")
+		}
+		return Op{"workload": w.describe()}
+	case "generate":
+		return Op{"op": w.Generate(Draw{request.Index})}
+	case "step":
+		state, expected := w.Step(request.State, request.Op)
+		next := Op{"state": state}
+		if result, isKnown := request.Op["result"]; isKnown && differsOnlyInNil(expected, result) {
+			expected = result
+		}
+		if _, isAny := expected.(anyResult); !isAny {
+			next["result"] = expected
+		}
+		return Op{"next": next}
+	case "check":
+		return Op{"violation": w.violationIn(request.History)}
+	case "check_events":
+		if v := w.CheckEvents(request.Events); v != nil {
+			return Op{"violation": Op{"message": v.Message, "events": v.Ops, "where": v.Where, "callers": v.Callers}}
+		}
+		return Op{"violation": nil}
+	}
+	panic("gyre is newer than this library. Update the library.")
 }
 
 // The workload outside the simulation.
 func (w Workload[S]) serveModel() {
 	for {
-		switch request := receive[modelRequest[S]](); request.Type {
-		case "describe":
-			send(Op{"workload": w.describe()})
-		case "generate":
-			send(Op{"op": w.Generate(Draw{request.Index})})
-		case "step":
-			state, expected := w.Step(request.State, request.Op)
-			next := Op{"state": state}
-			if result, isKnown := request.Op["result"]; isKnown && differsOnlyInNil(expected, result) {
-				expected = result
-			}
-			if _, isAny := expected.(anyResult); !isAny {
-				next["result"] = expected
-			}
-			send(Op{"next": next})
-		case "check":
-			send(Op{"violation": w.violationIn(request.History)})
-		}
+		response, labels := w.responseTo(receive[modelRequest[S]]()), []any{}
+		labelsForGyre.Range(func(name, _ any) bool {
+			labels = append(labels, name)
+			response["labels"] = labels
+			labelsForGyre.Delete(name)
+			return true
+		})
+		send(response)
 	}
 }
 

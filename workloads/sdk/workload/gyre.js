@@ -26,7 +26,7 @@ class Fail extends Error {}
 // A Fail that means that the system is down, such as HTTP 503. The recovery check does not accept it.
 class Unavailable extends Fail {}
 
-// Throw it in check or checkFinal, with the operations of the history that prove the violation.
+// Throw it in a check, with the operations of the history or the events that prove the violation.
 class Violation extends Error {
   constructor(message, ...ops) {
     super(message);
@@ -95,7 +95,7 @@ class Draw {
   }
 }
 
-// Define generate, invoke, and any of step, check, checkFinal, setup, connect and closeClient.
+// Define generate, invoke, and any of step, check, checkFinal, checkEvents, setup, connect and closeClient.
 class Workload {
   initial = null; // The model's first state, for each key.
   timed = false; // Whether step gets op.time, for elapsed.
@@ -105,6 +105,8 @@ class Workload {
   checkerOptions = null;
   nodes = []; // The nodes that clients use. Inside the simulation, gyre fills it in if it is empty.
   definite = []; // Codes of errors of invoke, or of their causes, that count as Fail: 'ECONNREFUSED'.
+  eventKinds = []; // The kinds of events that checkEvents gets. Empty: all.
+  requiredLabels = []; // A sweep warns about each of these that no seed counts.
 
   // For step, if the system is free to pick any of the options. gyre tries all of them.
   choose(options) {
@@ -126,11 +128,27 @@ function exitWith(error) {
   process.exit(1);
 }
 
+// For generate and checks: notes that this case occurred. A sweep shows the share of seeds that had each label.
+function label(name) {
+  if (!descriptor) exitWith(new TypeError('gyre.label works only in generate and in checks'));
+  labels.add(name);
+}
+
+function returnsNothing(value) {
+  // `return false` would pass unnoticed.
+  if (value !== undefined) throw new TypeError(`a check must throw gyre.Violation, but it returned ${value}`);
+}
+
+// `named` is the field for the indexes of the operations or events.
+function violationOf(error, named, checked) {
+  if (!(error instanceof Violation) && error.code !== 'ERR_ASSERTION') throw error;
+  const [where = '', ...outer] = [...error.stack.matchAll(/\n +at .*?(\/[^\n]*:\d+):\d+/g)].map(([, at]) => path.basename(at));
+  const end = outer.findIndex((place) => /^gyre\.c?js:/.test(place));
+  const indexes = [...(error.ops ?? []), ...checked].map((op) => op.index);
+  return { message: error.message, [named]: indexes, where, callers: end < 0 ? outer : outer.slice(0, end) };
+}
+
 function violationIn(workload, history) {
-  const returnsNothing = (value) => {
-    // `return false` would pass unnoticed.
-    if (value !== undefined) throw new TypeError(`a check must throw gyre.Violation, but it returned ${value}`);
-  };
   let checked = [];
   try {
     returnsNothing(workload.check?.(history));
@@ -139,18 +157,23 @@ function violationIn(workload, history) {
       returnsNothing(workload.checkFinal?.(history, final));
     }
   } catch (error) {
-    if (!(error instanceof Violation) && error.code !== 'ERR_ASSERTION') throw error;
-    const [where = '', ...outer] = [...error.stack.matchAll(/\n +at .*?(\/[^\n]*:\d+):\d+/g)].map(([, at]) => path.basename(at));
-    const end = outer.findIndex((place) => /^gyre\.c?js:/.test(place));
-    const ops = [...(error.ops ?? []), ...checked].map((op) => op.index);
-    return { message: error.message, ops, where, callers: end < 0 ? outer : outer.slice(0, end) };
+    return violationOf(error, 'ops', checked);
+  }
+  return null;
+}
+
+function violationInEvents(workload, events) {
+  try {
+    returnsNothing(workload.checkEvents(events));
+  } catch (error) {
+    return violationOf(error, 'events', []);
   }
   return null;
 }
 
 // gyre would never call a method whose name is spelled as in another language.
 function checkNames(workload) {
-  const methods = ['check', 'checkFinal', 'closeClient', 'connect', 'generate', 'invoke', 'setup', 'step'];
+  const methods = ['check', 'checkEvents', 'checkFinal', 'closeClient', 'connect', 'generate', 'invoke', 'setup', 'step'];
   const known = [...Object.keys(new Workload()), ...methods];
   const meant = new Map([['finalcheck', 'checkFinal'], ...known.map((name) => [name.toLowerCase(), name])]);
   for (let owner = workload; owner !== null; owner = Object.getPrototypeOf(owner)) {
@@ -163,14 +186,20 @@ function checkNames(workload) {
 
 // The workload outside the simulation.
 function serveModel(workload) {
-  const names = { generate: 'generate', invoke: 'invoke', step: 'step', check: 'check', checkFinal: 'check_final' };
+  const names = { generate: 'generate', invoke: 'invoke', step: 'step', check: 'check', checkFinal: 'check_final',
+    checkEvents: 'check_events' };
   const handlers = {
-    describe() {
+    describe(request) {
       checkNames(workload);
+      if (workload.checkEvents && !request.has_events) {
+        throw new TypeError('This library is newer than gyre, which would not call checkEvents. Update gyre.');
+      }
       const { initial, timed, final, checker, checkerOptions, nodes, keepClients } = workload;
       const methods = Object.keys(names).filter((name) => workload[name]).map((name) => names[name]);
-      const renamed = { checker_options: checkerOptions, keep_clients: keepClients };
-      return { workload: { version: 1, methods, initial, timed, final, checker, nodes, ...renamed } };
+      const renamed = { checker_options: checkerOptions, keep_clients: keepClients,
+        event_kinds: workload.eventKinds ?? [], required_labels: workload.requiredLabels };
+      const files = Object.keys(load.cache).filter((file) => !file.includes('/node_modules/'));
+      return { workload: { version: 1, methods, initial, timed, final, checker, nodes, files, ...renamed } };
     },
     generate: ({ index }) => ({ op: workload.generate(new Draw(index)) ?? null }),
     step({ state, op }) {
@@ -179,10 +208,12 @@ function serveModel(workload) {
       return { next: { state: pair[0] ?? null, result: pair[1] === ANY ? undefined : pair[1] ?? null } };
     },
     check: ({ history }) => ({ violation: violationIn(workload, history) }),
+    check_events: ({ events }) => ({ violation: violationInEvents(workload, events) }),
   };
   for (;;) {
     const request = receive();
-    send(handlers[request.type](request));
+    send({ ...handlers[request.type](request), labels: labels.size > 0 ? [...labels] : undefined });
+    labels.clear();
   }
 }
 
@@ -307,8 +338,8 @@ function replay(file, ...options) {
   return runGyre(['replay', file, ...options]);
 }
 
-const gyre = { ANY, Fail, Unavailable, Violation, Workload, main, replay, sweep };
-if (typeof module === 'object') module.exports = { ANY, Fail, Unavailable, Violation, Workload, main, replay, sweep };
+const gyre = { ANY, Fail, Unavailable, Violation, Workload, label, main, replay, sweep };
+if (typeof module === 'object') module.exports = { ANY, Fail, Unavailable, Violation, Workload, label, main, replay, sweep };
 
 // In a package with "type": "module", Node.js loads this file as an ES module, which needs import and export statements.
 // CommonJS rejects those statements, so the next line hides them. In CommonJS, `await` is a name: a division and a
@@ -316,5 +347,5 @@ if (typeof module === 'object') module.exports = { ANY, Fail, Unavailable, Viola
 // The spread makes Node.js's scanner for CommonJS exports see a comment too.
 if (!gyre) void [...await /1/* 0];
 import { createRequire } from 'node:module';
-export { ANY, Fail, Unavailable, Violation, Workload, main, replay, sweep, gyre as default };
+export { ANY, Fail, Unavailable, Violation, Workload, label, main, replay, sweep, gyre as default };
 // */ ];

@@ -16,6 +16,7 @@ Operations, results and states are JSON values. docs/reference/workload-programs
 
 from __future__ import annotations
 
+import gc
 import json
 import os
 import queue
@@ -31,13 +32,15 @@ if TYPE_CHECKING:
     from typing import Any, NoReturn
 
     Op = dict[str, Any]
+    Event = dict[str, Any]
     Ask = Callable[[dict[str, Any]], Any]
 else:
     Op = dict
+    Event = dict
 
 ANY = object()  # As the expected result of `step`: every result is allowed.
-_METHODS = ("generate", "invoke", "step", "check", "check_final")
-_FIELDS = ("timed", "final", "checker", "checker_options", "nodes", "keep_clients")
+_METHODS = ("generate", "invoke", "step", "check", "check_final", "check_events")
+_FIELDS = ("timed", "final", "checker", "checker_options", "nodes", "keep_clients", "event_kinds", "required_labels")
 _NAMES = (*_METHODS, *_FIELDS, "close_client", "connect", "definite", "initial", "setup")
 
 
@@ -50,11 +53,11 @@ class Unavailable(Fail):
 
 
 class Violation(AssertionError):
-    """Raise it in `check` or `check_final`, with the operations of the history that prove the violation."""
+    """Raise it in a check, with the operations of the history or the events that prove the violation."""
 
     def __init__(self, message: str, *ops: Op) -> None:
         if not all(isinstance(op, dict) and "index" in op for op in ops):
-            raise TypeError("each argument after the message must be one operation of the history")
+            raise TypeError("each argument after the message must be one operation of the history, or one event")
         super().__init__(message)
         self.ops = ops
 
@@ -85,7 +88,7 @@ class Draw:
 
 
 class Workload:
-    """Define generate, invoke, and any of step, check, check_final, setup, connect and close_client."""
+    """Define generate, invoke, and any of step, check, check_final, check_events, setup, connect and close_client."""
 
     initial: Any = None  # The model's first state, for each key.
     timed = False  # Whether `step` gets op["time"], for `elapsed`.
@@ -95,6 +98,8 @@ class Workload:
     nodes: Sequence[str] = ()  # The nodes that clients use. Inside the simulation, gyre fills it in if it is empty.
     definite: tuple[type[BaseException], ...] = ()  # Exceptions of `invoke`, or their causes, that count as Fail.
     keep_clients = False  # Whether a client lives through an unknown outcome. Set it to test a library that reconnects.
+    event_kinds: Sequence[str] = ()  # The kinds of events that `check_events` gets. Empty: all.
+    required_labels: Sequence[str] = ()  # A sweep warns about each of these that no seed counts.
     _ask: Ask
 
     def choose(self, options: Sequence[Any]) -> Any:
@@ -110,6 +115,13 @@ class Workload:
         if now[1] is not None and now[1] - since[0] < seconds:
             return False
         return bool(self.choose([False, True]))
+
+
+def label(name: str) -> None:
+    """For `generate` and checks: notes that this case occurred. A sweep shows the share of seeds that had each label."""
+    if "GYRE_WORKLOAD_FD" not in os.environ:
+        _exit_with(TypeError("gyre.label works only in generate and in checks"))
+    _labels.add(name)
 
 
 def main(workload: Callable[[], Any]) -> None:
@@ -264,14 +276,17 @@ class _Model:
         return json.loads(self.input.readline())["value"]
 
     def serve(self) -> None:
+        gc.set_threshold(100_000)  # Parsing the events of a run makes many objects and no garbage.
         while line := self.input.readline():
             request = json.loads(line)
             try:
-                self.send(getattr(self, request["type"])(request), f"The value from {request['type']}")
+                response = getattr(self, request["type"])(request)
+                self.send({**response, "labels": list(_labels)} if _labels else response, f"The value from {request['type']}")
+                _labels.clear()
             except Exception as error:
                 _exit_with(error)
 
-    def describe(self, _: dict[str, Any]) -> dict[str, Any]:
+    def describe(self, request: dict[str, Any]) -> dict[str, Any]:
         workload = self.workload
         if not all(isinstance(each, type) for each in _as_tuple(workload.definite)):
             raise TypeError("definite must be a tuple of exception types")
@@ -279,7 +294,11 @@ class _Model:
         if not __debug__:
             raise TypeError("python -O would skip every assert in a check: remove -O, and unset PYTHONOPTIMIZE")
         methods = [name for name in _METHODS if hasattr(workload, name)] + (["model_lines"] if self.watch else [])
-        fields = {name: getattr(workload, name) for name in _FIELDS}
+        if "check_events" in methods and "has_events" not in request:
+            raise TypeError("This library is newer than gyre, which would not call check_events. Update gyre.")
+        fields = {name: getattr(workload, name, None) for name in _FIELDS}
+        paths = [getattr(module, "__file__", None) for module in list(sys.modules.values())]
+        fields["files"] = [path for path in paths if isinstance(path, str) and not _is_installed(path)]
         for name in filter(lambda name: callable(fields[name]), fields):
             raise TypeError(f"{name} must be a value, not a method: write `{name} = ...` in the class")
         return {"workload": {"version": 1, "methods": methods, "initial": self.state(workload.initial), **fields}}
@@ -317,14 +336,25 @@ class _Model:
                 checked = [final]
                 self.returns_nothing(self.workload.check_final(history, final))
         except AssertionError as error:
-            import linecache
-
-            trace = _innermost(error)
-            path, line = trace.tb_frame.f_code.co_filename, trace.tb_lineno
-            return {"violation": {"message": str(error) or linecache.getline(path, line).strip(),
-                                  "ops": [op["index"] for op in (*getattr(error, "ops", ()), *checked)],
-                                  "where": f"{os.path.basename(path)}:{line}", "callers": _callers(error)}}
+            return self.violation(error, "ops", checked)
         return {"violation": None}
+
+    def check_events(self, request: dict[str, Any]) -> dict[str, Any]:
+        try:
+            self.returns_nothing(self.workload.check_events(request["events"]))
+        except AssertionError as error:
+            return self.violation(error, "events", [])
+        return {"violation": None}
+
+    @staticmethod
+    def violation(error: AssertionError, named: str, checked: list[Op]) -> dict[str, Any]:
+        import linecache
+
+        trace = _innermost(error)
+        path, line = trace.tb_frame.f_code.co_filename, trace.tb_lineno
+        return {"violation": {"message": str(error) or linecache.getline(path, line).strip(),
+                              named: [op["index"] for op in (*getattr(error, "ops", ()), *checked)],
+                              "where": f"{os.path.basename(path)}:{line}", "callers": _callers(error)}}
 
     @staticmethod
     def returns_nothing(value: object) -> None:
@@ -332,9 +362,12 @@ class _Model:
             raise TypeError(f"a check must raise gyre.Violation or use assert, but it returned {value!r}")
 
 
-def _is_library(trace: TracebackType) -> bool:
-    path = trace.tb_frame.f_code.co_filename
+def _is_installed(path: str) -> bool:
     return path.startswith((os.path.dirname(os.__file__), "<")) or "-packages/" in path
+
+
+def _is_library(trace: TracebackType) -> bool:
+    return _is_installed(trace.tb_frame.f_code.co_filename)
 
 
 def _causes(error: BaseException | None) -> Iterable[BaseException]:

@@ -1,6 +1,7 @@
 //! The library for workload programs: your own operations and your own checks. Build a [`Workload`], and call its
 //! `run`. Operations, results and states are [`Json`] values. A panic is a mistake in the workload.
 //! docs/reference/workload-programs.md describes all functions.
+// Longer than 600 lines: users copy this library as one file.
 
 use std::collections::{BTreeMap, HashMap};
 use std::error::Error;
@@ -48,7 +49,7 @@ macro_rules! object {
 pub struct Violation(Json);
 
 impl Violation {
-    /// Takes the operations of the history that prove the violation.
+    /// Takes the operations of the history, or the events, that prove the violation.
     #[track_caller]
     pub fn new(message: impl Into<String>, ops: &[&Json]) -> Violation {
         let caller = Location::caller();
@@ -80,6 +81,15 @@ impl Draw {
     }
 }
 
+/// For `generate` and checks: notes that this case occurred. A sweep shows the share of seeds that had each label.
+pub fn label(name: &str) {
+    assert!(SOCKET.lock().unwrap().is_some(), "gyre::label works only in generate and in checks");
+    let mut labels = LABELS.lock().unwrap();
+    if !labels.iter().any(|known| known == name) {
+        labels.push(name.to_string());
+    }
+}
+
 /// For `step`, if the system is free to pick any of the options. gyre tries all of them.
 pub fn choose<T: Clone>(options: &[T]) -> T {
     options[ask(object! {"draw": options.len()}).int() as usize].clone()
@@ -96,7 +106,7 @@ pub fn elapsed(since: &Json, now: &Json, seconds: f64) -> bool {
 type Hook<F> = Option<Box<F>>;
 type Client = Box<dyn FnMut(&str, &Json) -> Result>;
 
-/// Each part is optional, except `generate` and one of `invoke` and `connect`.
+/// For `-w`, it needs `generate` and one of `invoke` and `connect`.
 #[derive(Default)]
 #[must_use = "call run"]
 #[allow(clippy::type_complexity)]
@@ -109,6 +119,7 @@ pub struct Workload {
     step: Hook<dyn Fn(Json, &Json) -> (Json, Option<Json>) + Send + Sync>,
     check: Hook<dyn Fn(&[Json]) -> Result<(), Violation> + Send + Sync>,
     check_final: Hook<dyn Fn(&[Json], &Json) -> Result<(), Violation> + Send + Sync>,
+    check_events: Hook<dyn Fn(&[Json]) -> Result<(), Violation> + Send + Sync>,
 }
 
 impl Workload {
@@ -180,6 +191,21 @@ impl Workload {
         Self { check_final: Some(Box::new(check)), ..self }
     }
 
+    /// Gets the events of the run, in order.
+    pub fn check_events(self, check: impl Fn(&[Json]) -> Result<(), Violation> + Send + Sync + 'static) -> Self {
+        Self { check_events: Some(Box::new(check)), ..self }
+    }
+
+    /// The kinds of events that `check_events` gets; by default all.
+    pub fn event_kinds(self, kinds: &[&str]) -> Self {
+        self.with("event_kinds", kinds.to_vec())
+    }
+
+    /// A sweep warns about each of these that no seed counts.
+    pub fn required_labels(self, names: &[&str]) -> Self {
+        self.with("required_labels", names.to_vec())
+    }
+
     /// Selects a built-in checker. `options` is an object or null.
     pub fn checker(self, name: &str, options: Json) -> Self {
         self.with("checker", name).with("checker_options", options)
@@ -205,16 +231,20 @@ impl Workload {
         self
     }
 
-    fn describe(&self) -> Json {
+    fn describe(&self, request: &Json) -> Json {
+        let is_supported = self.check_events.is_none() || request["has_events"] == true;
+        assert!(is_supported, "This library is newer than gyre, which would not call check_events. Update gyre.");
         let methods = [
             ("generate", self.generate.is_some()),
             ("invoke", self.connect.is_some()),
             ("step", self.step.is_some()),
             ("check", self.check.is_some()),
             ("check_final", self.check_final.is_some()),
+            ("check_events", self.check_events.is_some()),
         ];
         let mut description = Json::Object(self.description.clone());
         description["version"] = 1.into();
+        description["event_kinds"] = self.description.get("event_kinds").into();
         description["methods"] = methods.iter().filter(|method| method.1).map(|method| method.0).collect();
         description
     }
@@ -231,20 +261,32 @@ impl Workload {
         })
     }
 
+    fn violation_in_events(&self, events: &[Json]) -> Option<Json> {
+        let mut violation = self.check_events.as_ref()?(events).err()?.0;
+        violation["events"] = violation["ops"].clone();
+        Some(violation)
+    }
+
     /// The workload outside the simulation.
     fn serve_model(&self) -> ! {
         loop {
             let request = receive();
-            send(match (request["type"].str(), &self.generate, &self.step) {
-                ("describe", ..) => object! {"workload": self.describe()},
+            let mut response = match (request["type"].str(), &self.generate, &self.step) {
+                ("describe", ..) => object! {"workload": self.describe(&request)},
                 ("generate", Some(generate), _) => object! {"op": generate(&Draw { index: request["index"].int() })},
                 ("step", _, Some(step)) => match step(request["state"].clone(), &request["op"]) {
                     (state, Some(result)) => object! {"next": object! {"state": state, "result": result}},
                     (state, None) => object! {"next": object! {"state": state}},
                 },
                 ("check", ..) => object! {"violation": self.violation_in(request["history"].array())},
+                ("check_events", ..) => object! {"violation": self.violation_in_events(request["events"].array())},
                 _ => panic!("gyre is newer than this library. Update the library."),
-            });
+            };
+            let labels = std::mem::take(&mut *LABELS.lock().unwrap());
+            if !labels.is_empty() {
+                response["labels"] = labels.into();
+            }
+            send(response);
         }
     }
 
@@ -338,6 +380,8 @@ fn run_gyre(words: &[&str], options: &[&str]) {
 
 /// None inside the simulation, where messages use stdin and stdout.
 static SOCKET: Mutex<Option<BufReader<UnixStream>>> = Mutex::new(None);
+/// Since the last response.
+static LABELS: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 fn receive() -> Json {
     let mut line = String::new();

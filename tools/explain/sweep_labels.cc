@@ -1,0 +1,99 @@
+#include "tools/explain/sweep_labels.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
+#include "tools/base/plural.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMaxLabelRows = 12;
+constexpr size_t kMaxListedErrors = 100;
+
+// Only all seeds are 100%, and only none is 0%.
+std::string ShareText(uint64_t part, uint64_t all) {
+  return part > 0 && part * 100 < all ? "<1%" : Concat(part * 100 / all, "%");
+}
+
+}  // namespace
+
+std::string LabelsText(const std::vector<AssertionSeen>& assertions, Validity valid) {
+  constexpr size_t kLabelColumns = 400;
+  if (valid == Validity::kInvalid) return "";
+  std::vector<std::string> met;
+  std::vector<std::string> unmet;
+  for (const AssertionSeen& seen : assertions) {
+    if (IsLabel(seen)) (seen.met ? met : unmet).push_back(EscapeForTerminal(seen.message));
+  }
+  const std::string text = Shortened(absl::StrJoin(met, ", "), kLabelColumns);
+  return unmet.empty() ? text : Concat(text, text.empty() ? "" : "; ", "not in this run: ", absl::StrJoin(unmet, ", "));
+}
+
+std::string CheckedEventsText(const Verdict& properties) {
+  return Concat("checked ", Counted(properties.details.Find("events")->AsUint(), "event"));
+}
+
+void SweepLabels::Add(const Coverage& coverage, const Settings& drawn) {
+  ++seeds_;
+  for (const AssertionSeen& seen : coverage.assertions) {
+    if (!IsLabel(seen)) continue;
+    Label& label = labels_[seen.message];
+    label.is_required = label.is_required || MustBeMet(seen);
+    label.seeds += seen.met ? 1 : 0;
+  }
+  for (const OptionSetting& setting : drawn) ++drawn_[setting.name][setting.value];
+  for (const auto& [kind, count] : coverage.error_counts) errors_[kind] += count;
+}
+
+std::vector<std::pair<std::string, SweepLabels::Label>> SweepLabels::RarestFirst() const {
+  std::vector<std::pair<std::string, Label>> rows(labels_.begin(), labels_.end());
+  std::ranges::stable_sort(rows, {}, [](const auto& row) { return row.second.seeds; });
+  return rows;
+}
+
+std::string SweepLabels::Text() const {
+  if (labels_.empty()) return "";
+  std::vector<std::pair<std::string, Label>> rows = RarestFirst();
+  const size_t left_out = rows.size() - std::min(rows.size(), kMaxLabelRows);
+  rows.resize(rows.size() - left_out);
+  std::string text = "\nseeds  label\n";
+  for (const auto& [name, label] : rows) {
+    absl::StrAppendFormat(&text, "%5s  %s\n", label.seeds == 0 ? "never" : ShareText(label.seeds, seeds_),
+                          EscapeForTerminal(name));
+  }
+  return left_out == 0 ? text : Concat(text, "and ", left_out, " more; --exercised FILE has all\n");
+}
+
+std::string SweepLabels::Warning() const {
+  std::vector<std::string> missing;
+  for (const auto& [name, label] : labels_) {
+    if (label.seeds == 0) missing.push_back(Concat("\"", EscapeForTerminal(name), "\""));
+  }
+  if (missing.empty()) return "";
+  return Concat("No seed had the required label", missing.size() > 1 ? "s " : " ", absl::StrJoin(missing, ", "),
+                ", so that case was not tested.");
+}
+
+void SweepLabels::AddTo(Json* exercised) const {
+  Json::Array labels;
+  for (const auto& [name, label] : RarestFirst())
+    labels.push_back(Json::ObjectOf({{"name", name}, {"seeds", label.seeds}, {"required", label.is_required}}));
+  exercised->Set("labels", std::move(labels));
+  if (const std::string missing = Warning(); !missing.empty()) {
+    const Json other = exercised->Take("warning");
+    exercised->Set("warning", other.is_string() ? Concat(other.AsString(), " ", missing) : missing);
+  }
+  Json::Object drawn;
+  for (const auto& [option, values] : drawn_) drawn.emplace_back(option, Json::Object(values.begin(), values.end()));
+  exercised->Set("drawn", std::move(drawn));
+  Json::Array errors = ToJson(errors_).AsArray();
+  std::ranges::stable_sort(errors, std::greater(), [](const Json& row) { return row.Find("count")->AsUint(); });
+  errors.resize(std::min(errors.size(), kMaxListedErrors));
+  exercised->Set("errors", std::move(errors));
+}
+
+}  // namespace gyre

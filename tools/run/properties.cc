@@ -1,0 +1,323 @@
+#include "tools/run/properties.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_join.h"
+#include "checkers/recovery_operations.h"
+#include "checkers/witness.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "sim/host/manifest.h"
+#include "tools/base/console.h"
+#include "tools/run/pack_root.h"
+#include "tools/run/workload_program.h"
+#include "workloads/program_check.h"
+#include "workloads/program_script.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMaxWitnessEvents = 20;
+constexpr size_t kWitnessFieldColumns = 1000;
+constexpr size_t kMaxLabels = 1000;    // of one run
+constexpr size_t kMaxShapes = 10'000;  // of one run
+
+using EventList = std::vector<const RunEvent*>;
+
+Environment WithOwnEnvironment(const Environment& added) {
+  std::map<std::string, std::string> variables(added.begin(), added.end());
+  for (char** each = environ; *each != nullptr; ++each) {
+    const std::string_view text = *each;
+    if (const size_t equals = text.find('='); equals != std::string_view::npos)
+      variables.emplace(text.substr(0, equals), text.substr(equals + 1));
+  }
+  return {variables.begin(), variables.end()};
+}
+
+// Shortens the long fields of a large body, so that a line of a report has room for its other fields.
+std::string OutlineOf(const Json& body) {
+  constexpr size_t kWholeBytes = 110;
+  constexpr size_t kLongFieldBytes = 30;
+  if (std::string whole = body.Dump(); whole.size() <= kWholeBytes) return whole;
+  std::vector<std::string> fields;
+  for (const auto& [name, value] : body.AsObject()) {
+    const std::string text = value.Dump();
+    const char* const gap = value.is_array() ? "[...]" : value.is_object() ? "{...}" : nullptr;
+    fields.insert(name == "type" ? fields.begin() : fields.end(),
+                  Concat(Json(name).Dump(), ":", gap != nullptr && text.size() > kLongFieldBytes ? gap : text));
+  }
+  return Concat("{", absl::StrJoin(fields, ","), "}");
+}
+
+// Nested values become text. Reports search a witness for keys and elements, and must not find those of a body.
+Json EventInWitness(const RunEvent& event, size_t index) {
+  std::string text;
+  AppendEvent(event, index, event.masked_fields.empty() ? event.fields : event.masked_fields, &text);
+  Json json = ParseJson(text).value_or(Json(Json::Object()));
+  for (auto& [name, value] : json.AsObject()) {
+    if (!value.is_string() && !value.is_object()) continue;
+    value = Shortened(value.is_string() ? value.AsString() : OutlineOf(value), kWitnessFieldColumns);
+  }
+  json.Set("time_ns", event.time.ns());
+  return json;
+}
+
+// A fix may remove a forbidden kind of event altogether. But if the check had accepted an earlier event of the same
+// shape, that shape is ordinary traffic, and a run without it does not test the property.
+Json::Array NeededShapes(const EventList& events, const std::set<size_t>& named) {
+  std::set<std::string_view> earlier;
+  for (size_t i = 0; !named.empty() && i < *named.rbegin(); ++i) earlier.insert(events[i]->shape);
+  Json::Array shapes = {kAnyEventShape};
+  for (const size_t index : named) {
+    if (!events[index]->shape.empty() && earlier.erase(events[index]->shape) > 0)
+      shapes.emplace_back(events[index]->shape);
+  }
+  return shapes;
+}
+
+void AddWitness(const EventList& events, std::set<size_t> named, const History& history, Json* witness) {
+  while (named.size() > kMaxWitnessEvents) named.erase(std::next(named.begin(), kMaxWitnessEvents / 2));
+  Json::Array listed;
+  Json::Array operations;
+  Instant last;
+  for (const size_t index : named) {
+    const RunEvent& event = *events[index];
+    last = std::max({last, event.time, event.end});
+    if (event.invocation != History::kNone) {
+      operations.push_back(Positions(history, event.invocation));
+    } else {
+      listed.push_back(EventInWitness(event, index));
+    }
+  }
+  witness->Set("ops", std::move(operations));
+  witness->Set("events", std::move(listed));
+  witness->Set("shapes", NeededShapes(events, named));
+  if (named.empty()) return;
+  witness->Set("last_event_ns", last.ns());
+  const size_t recovery = StartOfRecovery(history);
+  if (recovery < history.size() && last >= history[recovery].time) witness->Set("in-recovery", true);
+}
+
+// Empty if the program got an event of a kind that a working system has, or wants no such kind.
+std::string WhyNothingWasChecked(const EventList& events, EventKinds kinds) {
+  const auto is_traffic = [](const RunEvent* each) {
+    return each->kind < RunEvent::Kind::kDrop && !each->shape.empty();
+  };
+  std::vector<std::string> names;
+  for (size_t i = 0; i < static_cast<size_t>(RunEvent::Kind::kDrop); ++i) {
+    if (kinds[i]) names.emplace_back(kRunEventKinds[i]);
+  }
+  if (names.empty() || std::ranges::any_of(events, is_traffic)) return "";
+  const char* const advice =
+      Has(kinds, RunEvent::Kind::kRequest)
+          ? ". gyre decodes only plain HTTP, gRPC, MySQL, PostgreSQL and Redis between nodes"
+      : Has(kinds, RunEvent::Kind::kLog)
+          ? ""
+          : ". Only nodes that speak JSON lines send messages; for sockets, use the kind request";
+  return Concat("check_events got no event of the kind ", absl::StrJoin(names, " or "), ", so it checked nothing",
+                advice);
+}
+
+Verdict VerdictOfProperties(Validity valid, size_t events, const std::string& doubt = "") {
+  Verdict verdict;
+  verdict.valid = valid;
+  verdict.details = Json::ObjectOf({{"valid?", ToJson(valid)}, {"events", uint64_t{events}}});
+  if (!doubt.empty()) verdict.anomalies.push_back({"events-not-checked", Json::ObjectOf({{"reason", doubt}})});
+  return verdict;
+}
+
+absl::StatusOr<Verdict> CheckWithOne(WorkloadProgram& program, const EventList& events, const History& history) {
+  std::string text = "[";
+  for (size_t i = 0; i < events.size(); ++i) {
+    if (i > 0) text += ',';
+    AppendEvent(*events[i], i, events[i]->fields, &text);
+  }
+  const absl::StatusOr<Json> violation = program.CheckEvents(text += ']');
+  if (!violation.ok()) return violation.status();
+  if (violation->is_null()) {
+    const std::string doubt = WhyNothingWasChecked(events, *EventKindsOf(program.description()));
+    return VerdictOfProperties(doubt.empty() ? Validity::kValid : Validity::kUnknown, events.size(), doubt);
+  }
+  absl::StatusOr<Anomaly> anomaly = AnomalyOfViolation(*violation, "events", events.size());
+  if (!anomaly.ok()) return anomaly.status();
+  std::set<size_t> named;
+  for (const Json& index : violation->Find("events")->AsArray()) named.insert(index.AsUint());
+  AddWitness(events, std::move(named), history, &anomaly->witness);
+  Verdict verdict = VerdictOfProperties(Validity::kInvalid, events.size());
+  verdict.anomalies.push_back(*std::move(anomaly));
+  return verdict;
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartPropertiesProgram(const RunConfig& config,
+                                                                        const std::function<void()>& before_exec) {
+  const ScopedPackRoot root(config.pack);
+  if (!root.status().ok()) return root.status();
+  Program program = config.relocation.WithRealArguments(config.properties->program);
+  program.env = WithOwnEnvironment(program.env);
+  absl::StatusOr<std::unique_ptr<WorkloadProgram>> started = WorkloadProgram::Start(
+      program, config.properties->directory, config.step_wall_limit, before_exec, "properties program");
+  if (absl::StrContains(started.status().message(), "No module named 'gyre'")) {
+    return EscapedMistake(absl::InvalidArgumentError(
+        "The properties program cannot import gyre. Copy gyre.py next to it; `gyre new python workload DIR` writes "
+        "that file."));
+  }
+  if (!started.ok()) return EscapedMistake(started.status());
+  const WorkloadDescription& description = (*started)->description();
+  absl::Status status = EventKindsOf(description).status();
+  if (status.ok() && !description.checks_events) {
+    status = absl::InvalidArgumentError(
+        description.has_old_library
+            ? Concat("The library of the properties program is too old for check_events. ", kUpdateLibrary)
+            : "The properties program has no check_events method.");
+  } else if (description.checks_history()) {
+    status = absl::InvalidArgumentError(
+        "The properties program has a model, a check or a checker, which only -w runs. Give it to -w, or check the "
+        "events of the kind operation instead.");
+  }
+  if (!status.ok()) return EscapedMistake(status);
+  return started;
+}
+
+void AddProperties(const Verdict& properties, Verdict* verdict) {
+  // A doubt does not explain a run that is invalid anyway.
+  if (properties.valid >= verdict->valid)
+    verdict->anomalies.insert(verdict->anomalies.begin(), properties.anomalies.begin(), properties.anomalies.end());
+  verdict->valid = Merge(verdict->valid, properties.valid);
+  verdict->details.Set("properties", properties.details);
+  verdict->details.Set("valid?", ToJson(verdict->valid));
+}
+
+PropertyRun::PropertyRun(const RunConfig* config, WorkloadProgram* workload, WorkloadProgram* properties)
+    : config_(*config), properties_(properties) {
+  for (WorkloadProgram* program : {properties, workload}) {
+    if (program == nullptr) continue;
+    programs_.push_back(program);
+    kinds_ |= EventKindsOf(program->description()).value_or(EventKinds());
+  }
+  if (checks_events()) recorder_.emplace(config, kinds_);
+}
+
+void PropertyRun::Watch(const NodeList* nodes, std::function<void(const JournalRecord&)> recorded,
+                        SimulationHooks* hooks) {
+  if (!checks_events()) return;
+  hooks->journal->Listen([this, recorded = std::move(recorded)](const JournalRecord& record) {
+    if (recorded) recorded(record);
+    recorder_->Record(record);
+  });
+  hooks->log = [this, nodes, log = std::move(hooks->log)](size_t node, Instant time, std::string_view bytes) {
+    log(node, time, bytes);
+    recorder_->Log((*nodes)[node].name, time, bytes);
+  };
+}
+
+// Returns the verdict of the first program that does not pass.
+absl::StatusOr<Verdict> PropertyRun::CheckEvents(const absl::StatusOr<std::vector<RunEvent>>& events,
+                                                 const History& history, std::set<std::string>* shapes) {
+  if (absl::IsResourceExhausted(events.status()))
+    return VerdictOfProperties(Validity::kUnknown, 0, std::string(events.status().message()));
+  if (!events.ok()) return events.status();
+  shapes->insert(kAnyEventShape);
+  for (const RunEvent& event : *events) {
+    shapes->emplace(kRunEventKinds[static_cast<size_t>(event.kind)]);
+    if (shapes->size() < kMaxShapes) shapes->insert(event.shape);
+  }
+  Verdict worst = VerdictOfProperties(Validity::kValid, events->size());
+  for (WorkloadProgram* program : programs_) {
+    const absl::StatusOr<EventKinds> kinds = EventKindsOf(program->description());
+    if (!kinds.ok()) return EscapedMistake(kinds.status());
+    if (kinds->none()) continue;
+    EventList wanted;
+    for (const RunEvent& event : *events) {
+      if (Has(*kinds, event.kind)) wanted.push_back(&event);
+    }
+    absl::StatusOr<Verdict> verdict = CheckWithOne(*program, wanted, history);
+    if (!verdict.ok()) return EscapedMistake(verdict.status());
+    if (verdict->valid > worst.valid) worst = *std::move(verdict);
+  }
+  if (recorder_->masked_requests() > 0) worst.details.Set("masked_requests", uint64_t{recorder_->masked_requests()});
+  if (worst.valid == Validity::kInvalid) {
+    Json& witness = worst.anomalies[0].witness;
+    std::string message = witness.Find("message")->AsString();
+    recorder_->masker().Mask(&message);
+    MaskCredentials(&message);
+    witness.Set("message", std::move(message));
+  }
+  return worst;
+}
+
+absl::StatusOr<Verdict> PropertyRun::CheckStored(const std::string& directory, const History& history) {
+  std::set<std::string> shapes;
+  return CheckEvents(recorder_->ReadStored(directory, history), history, &shapes);
+}
+
+absl::StatusOr<std::vector<AssertionSeen>> PropertyRun::Labels(const History& history) const {
+  std::set<std::pair<std::string_view, std::string>> invoked;
+  std::map<std::string, AssertionSeen> labels;
+  for (const WorkloadProgram* program : programs_) {
+    const CountedLabels& counted = program->labels();
+    const auto count = [&](const std::string& name) { labels[name].met = true; };
+    std::ranges::for_each(counted.by_checks, count);
+    for (size_t i = 0; i < history.size() && !counted.by_generate.empty(); ++i) {
+      if (history[i].type == OpType::kInvoke) invoked.emplace(history[i].f.text(), history[i].value.Dump());
+    }
+    for (const auto& [op, names] : counted.by_generate) {
+      if (!CheckUserOp(op, program->description(), "generate").ok()) continue;
+      const auto [f, value] = InvocationOf(op, program->description());
+      if (invoked.contains({f.text(), value.Dump()})) std::ranges::for_each(names, count);
+    }
+    for (const std::string& name : program->description().required_labels) labels[name].kind = kRequiredLabel;
+  }
+  if (labels.size() > kMaxLabels) {
+    return EscapedMistake(absl::InvalidArgumentError(
+        Concat("The run has more than ", kMaxLabels, " different labels, such as ", Quoted(Json(labels.begin()->first)),
+               ". Leave ids and values out of a label.")));
+  }
+  const ValueMasker masker = recorder_.has_value() ? recorder_->masker() : MaskerOf(config_.secrets);
+  std::vector<AssertionSeen> seen;
+  for (auto& [name, label] : labels) {
+    seen.push_back({label.kind.empty() ? kLabel : label.kind, name, "", label.met});
+    masker.Mask(&seen.back().message);
+  }
+  return seen;
+}
+
+absl::Status PropertyRun::Check(RunResult* result) {
+  SimulationResult& simulation = result->simulation;
+  // A run that ends early has its verdict anyway, and a check could blame the end for missing events.
+  if (checks_events() && simulation.reason == EndReason::kCompleted && !simulation.skips_final) {
+    absl::StatusOr<Verdict> verdict =
+        CheckEvents(recorder_->Finish(simulation.history), simulation.history, &result->event_shapes);
+    if (!verdict.ok()) return verdict.status();
+    result->properties = *std::move(verdict);
+  }
+  const absl::StatusOr<std::vector<AssertionSeen>> labels = Labels(simulation.history);
+  if (!labels.ok() || labels->empty()) return labels.status();
+  std::vector<AssertionSeen>& assertions = simulation.coverage.assertions;
+  assertions.insert(assertions.end(), labels->begin(), labels->end());
+  std::ranges::sort(assertions);
+  return absl::OkStatus();
+}
+
+std::vector<std::pair<std::string, std::string>> PropertyRun::WithFiles(
+    std::vector<std::pair<std::string, std::string>> manifest) const {
+  if (properties_ == nullptr) return manifest;
+  const Program program = config_.relocation.WithRealArguments(config_.properties->program);
+  std::vector<std::string> names = properties_->description().files;
+  names.insert(names.end(), program.args.begin(), program.args.end());
+  names.push_back(program.bin);
+  std::map<std::string, std::string> files(manifest.begin(), manifest.end());
+  for (const std::string& name : names) {
+    const std::string path = (std::filesystem::path(config_.properties->directory) / name).lexically_normal();
+    if (Exists(path) && !IsDirectory(path)) files[path] = HashOfInput(path);
+  }
+  return {files.begin(), files.end()};
+}
+
+}  // namespace gyre

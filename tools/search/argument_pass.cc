@@ -63,7 +63,9 @@ class ArgumentSearch {
       step.op = Generate(*step.op, &draws);
       if (!step.op.has_value()) return false;
     }
-    if (!shrinker_.Try(WithSteps(shrinker_.best(), shrinker_.trial(), std::move(steps)))) return false;
+    // A list also draws the elements that it leaves out.
+    const bool is_same = std::ranges::equal(steps, shrinker_.steps(), {}, &RunStep::op, &RunStep::op);
+    if (!is_same && !shrinker_.Try(WithSteps(shrinker_.best(), shrinker_.trial(), std::move(steps)))) return false;
     draws_ = std::move(draws);
     return true;
   }

@@ -106,6 +106,44 @@ public final class Gyre {
             return options[((Long) ask("draw", options.length, "mix", true)).intValue()];
         }
 
+        public boolean bool() { return integer(0, 1) == 1; }
+
+        /** Each option has the weight at its position: {@code weighted(List.of(9, 1), "read", "delete")}. */
+        @SafeVarargs
+        public final <T> T weighted(List<Integer> weights, T... options) {
+            if (weights.size() != options.length || weights.stream().anyMatch(weight -> weight < 0)) {
+                throw new IllegalArgumentException("weighted needs one weight from 0 on for each option");
+            }
+            int at = 0;
+            for (long left = integer(1, weights.stream().mapToLong(weight -> weight).sum()); left > weights.get(at); at++) {
+                left -= weights.get(at);
+            }
+            return options[at];
+        }
+
+        /** Has low to high results of element. It always makes all draws, so shrinking shifts no later draw. */
+        public <T> List<T> list(int low, int high, Supplier<T> element) {
+            long length = integer(low, high);
+            List<T> list = new ArrayList<>();
+            for (int at = 0; at < high; at++) {
+                boolean isKept = integer(0, 7) > 0;
+                T value = element.get();
+                if (at < length && (isKept || at < low)) list.add(value);
+            }
+            return list;
+        }
+
+        /** Mostly short. May be empty, or have quotes, control characters, non-ASCII, or up to longest code points. */
+        public String text(int longest) {
+            String[] parts = {"a", "b", "Z", "0", "-1", " ", "'", "\"", "\\", "%", "/", "..", "<b>", "&", ";", "\n", "\0", "null",
+                "\u00e9", "\u00df", "\u65e5\u672c", "\ud83d\ude00", "e\u0301", "\u202e"};
+            String text = String.join("", list(0, 4, () -> parts[(int) integer(0, parts.length - 1)]));
+            boolean isLong = integer(0, 7) == 7;
+            int length = (int) integer(0, longest);
+            int[] points = (isLong ? text.repeat(length) : text).codePoints().limit(isLong ? length : longest).toArray();
+            return new String(points, 0, points.length);
+        }
+
         /** An earlier successful operation with that f, including its "result". Null if there is none yet. */
         public Op earlier(String f) { return (Op) ask("earlier", f); }
     }

@@ -50,6 +50,13 @@ export interface Draw<Op extends { f: string } = { f: string; [name: string]: Js
   integer(low: number, high: number): number;
   /** Half of all seeds prefer some options to others. */
   choice<T>(options: readonly T[]): T;
+  boolean(): boolean;
+  /** Takes pairs of a whole weight and an option. */
+  weighted<T>(pairs: readonly (readonly [weight: number, option: T])[]): T;
+  /** Has `low` to `high` results of `element`. */
+  list<T>(low: number, high: number, element: () => T): T[];
+  /** Mostly short. May be empty, or have quotes, control characters, non-ASCII, or up to `longest` (1000) code points. */
+  text(longest?: number): string;
   /** An earlier successful operation with that `f`, or null if there is none yet. */
   earlier<F extends Op['f']>(f: F): (Op & { f: F; result: Result }) | null;
 }

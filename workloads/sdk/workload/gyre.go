@@ -126,6 +126,51 @@ func (Draw) Choice(options ...any) any {
 	return options[ask[int](Op{"draw": len(options), "mix": true})]
 }
 
+// Boolean is true in half of all cases.
+func (d Draw) Boolean() bool { return d.Integer(0, 1) == 1 }
+
+// Weighted returns one of the options. Each has the weight at its position: Weighted([]int{9, 1}, "read", "delete").
+func (d Draw) Weighted(weights []int, options ...any) any {
+	sum := 0
+	for _, weight := range weights {
+		if sum += weight; weight < 0 || len(weights) != len(options) {
+			panic("Weighted needs one weight from 0 on for each option")
+		}
+	}
+	at := 0
+	for left := d.Integer(1, sum); left > weights[at]; at++ {
+		left -= weights[at]
+	}
+	return options[at]
+}
+
+// List has low to high results of element. It always makes all draws, so shrinking shifts no later draw.
+func (d Draw) List(low, high int, element func() any) []any {
+	length, list := d.Integer(low, high), []any{}
+	for at := 0; at < high; at++ {
+		isKept := d.Integer(0, 7) > 0
+		if value := element(); at < length && (isKept || at < low) {
+			list = append(list, value)
+		}
+	}
+	return list
+}
+
+// Text is mostly short. It may be empty, or have quotes, control characters, non-ASCII, or up to longest code points.
+func (d Draw) Text(longest int) string {
+	parts := []string{"a", "b", "Z", "0", "-1", " ", "'", "\"", "\\", "%", "/", "..", "<b>", "&", ";", "\n", "\x00", "null",
+		"\u00e9", "\u00df", "\u65e5\u672c", "\U0001f600", "e\u0301", "\u202e"}
+	text := fmt.Sprint(d.List(0, 4, func() any { return parts[d.Integer(0, len(parts)-1)] })...)
+	isLong := d.Integer(0, 7) == 7
+	if length := d.Integer(0, longest); isLong {
+		text, longest = strings.Repeat(text, length), length
+	}
+	if points := []rune(text); len(points) > longest {
+		return string(points[:longest])
+	}
+	return text
+}
+
 // Earlier returns an earlier successful operation with that "f", including its "result", or nil.
 func (Draw) Earlier(f string) Op { return ask[Op](Op{"earlier": f}) }
 

@@ -36,6 +36,9 @@ class Violation extends Error {
 
 const descriptor = Number(process.env.GYRE_WORKLOAD_FD);
 const chunk = Buffer.alloc(1 << 16);
+const labels = new Set(); // since the last response
+const TEXT_PARTS = ['a', 'b', 'Z', '0', '-1', ' ', "'", '"', '\\', '%', '/', '..', '<b>', '&', ';', '\n', '\0', 'null',
+  '\xe9', '\xdf', '\u65e5\u672c', '\u{1f600}', 'e\u0301', '\u202e'];
 
 // gyre sends one line and then waits, so a chunk never has the start of the next line.
 function receive() {
@@ -87,6 +90,33 @@ class Draw {
   // Half of all seeds prefer some options to others.
   choice(options) {
     return pick(options, { mix: true });
+  }
+
+  boolean() {
+    return this.integer(0, 1) === 1;
+  }
+
+  // Takes pairs of a whole weight and an option: [[9, 'read'], [1, 'delete']].
+  weighted(pairs) {
+    if (!pairs.every(([weight]) => Number.isInteger(weight) && weight >= 0)) {
+      throw new TypeError('each pair is [weight, option], with a whole weight from 0 on');
+    }
+    let left = this.integer(1, pairs.reduce((sum, [weight]) => sum + weight, 0));
+    return pairs.find(([weight]) => (left -= weight) <= 0)[1];
+  }
+
+  // Has low to high results of element(). It always makes all draws, so shrinking shifts no later draw.
+  list(low, high, element) {
+    const length = this.integer(low, high);
+    const slots = Array.from({ length: high }, () => [this.integer(0, 7) > 0, element()]);
+    return slots.slice(0, length).filter(([isKept], at) => isKept || at < low).map(([, value]) => value);
+  }
+
+  // Mostly short. May be empty, or have quotes, control characters, non-ASCII, or up to `longest` code points.
+  text(longest = 1000) {
+    const text = this.list(0, 4, () => TEXT_PARTS[this.integer(0, TEXT_PARTS.length - 1)]).join('');
+    const [isLong, length] = [this.integer(0, 7) === 7, this.integer(0, longest)];
+    return [...(isLong ? text.repeat(length) : text)].slice(0, isLong ? length : longest).join('');
   }
 
   // An earlier successful operation with that f, including its result. null if there is none yet.

@@ -27,6 +27,7 @@ import time
 
 TYPE_CHECKING = False  # Importing typing would slow down every run.
 if TYPE_CHECKING:
+    import builtins
     from collections.abc import Callable, Iterable, Sequence
     from types import TracebackType
     from typing import Any, NoReturn
@@ -42,6 +43,9 @@ ANY = object()  # As the expected result of `step`: every result is allowed.
 _METHODS = ("generate", "invoke", "step", "check", "check_final", "check_events")
 _FIELDS = ("timed", "final", "checker", "checker_options", "nodes", "keep_clients", "event_kinds", "required_labels")
 _NAMES = (*_METHODS, *_FIELDS, "close_client", "connect", "definite", "initial", "setup")
+_TEXT_PARTS = ("a", "b", "Z", "0", "-1", " ", "'", '"', "\\", "%", "/", "..", "<b>", "&", ";", "\n", "\0", "null",
+               "\xe9", "\xdf", "\u65e5\u672c", "\U0001f600", "e\u0301", "\u202e")
+_labels: set[str] = set()  # since the last response
 
 
 class Fail(Exception):
@@ -80,6 +84,30 @@ class Draw:
         if not options:
             raise ValueError("there is no option to choose")
         return options[self._ask({"draw": len(options), "mix": True})]
+
+    def boolean(self) -> bool:
+        return self.integer(0, 1) == 1
+
+    def weighted(self, pairs: Sequence[tuple[int, Any]]) -> Any:
+        """Takes pairs of a whole weight and an option: [(9, "read"), (1, "delete")]."""
+        if any(not isinstance(weight, int) or weight < 0 for weight, _ in pairs):
+            raise TypeError("each pair is (weight, option), with a whole weight from 0 on")
+        left = self.integer(1, sum(weight for weight, _ in pairs))
+        for weight, option in pairs:
+            if (left := left - weight) <= 0:
+                return option
+
+    def list(self, low: int, high: int, element: Callable[[], Any]) -> builtins.list[Any]:
+        """Has `low` to `high` results of `element`. It always makes all draws, so shrinking shifts no later draw."""
+        length = self.integer(low, high)
+        slots = [(self.integer(0, 7) > 0, element()) for _ in range(high)]
+        return [value for at, (is_kept, value) in enumerate(slots[:length]) if is_kept or at < low]
+
+    def text(self, longest: int = 1000) -> str:
+        """Mostly short. May be empty, or have quotes, control characters, non-ASCII, or up to `longest` code points."""
+        text = "".join(self.list(0, 4, lambda: _TEXT_PARTS[self.integer(0, len(_TEXT_PARTS) - 1)]))
+        is_long, length = self.integer(0, 7) == 7, self.integer(0, longest)
+        return (text * length)[:length] if is_long else text[:longest]
 
     def earlier(self, f: str) -> Op | None:
         """An earlier successful operation with that "f", including its "result". None if there is none yet."""

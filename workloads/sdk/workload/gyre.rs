@@ -75,6 +75,39 @@ impl Draw {
         options[ask(object! {"draw": options.len(), "mix": true}).int() as usize].clone()
     }
 
+    pub fn boolean(&self) -> bool {
+        self.integer(0..=1) == 1
+    }
+
+    /// Takes pairs of a weight and an option: `&[(9, "read"), (1, "delete")]`.
+    pub fn weighted<T: Clone>(&self, pairs: &[(u32, T)]) -> T {
+        let mut left = self.integer(1..=pairs.iter().map(|pair| i64::from(pair.0)).sum());
+        let is_drawn = |pair: &&(u32, T)| {
+            left -= i64::from(pair.0);
+            left <= 0
+        };
+        pairs.iter().find(is_drawn).expect("the draw is at most the sum").1.clone()
+    }
+
+    /// A list of results of `element`. It always makes all draws, so shrinking shifts no later draw.
+    pub fn list<T>(&self, lengths: RangeInclusive<i64>, mut element: impl FnMut() -> T) -> Vec<T> {
+        let length = self.integer(lengths.clone());
+        let slots = (0..*lengths.end()).map(|at| (at, self.integer(0..=7) > 0, element()));
+        slots.filter(|&(at, is_kept, _)| at < length && (is_kept || at < *lengths.start())).map(|slot| slot.2).collect()
+    }
+
+    /// Mostly short. May be empty, or have quotes, control characters, non-ASCII, or up to `longest` code points.
+    pub fn text(&self, longest: i64) -> String {
+        #[rustfmt::skip]
+        const PARTS: &[&str] = &["a", "b", "Z", "0", "-1", " ", "'", "\"", "\\", "%", "/", "..", "<b>", "&", ";", "\n", "\0",
+            "null", "\u{e9}", "\u{df}", "\u{65e5}\u{672c}", "\u{1f600}", "e\u{301}", "\u{202e}"];
+        let text = self.list(0..=4, || PARTS[self.integer(0..=PARTS.len() as i64 - 1) as usize]).concat();
+        match (self.integer(0..=7) == 7, self.integer(0..=longest)) {
+            (true, length) => text.chars().cycle().take(length as usize).collect(),
+            _ => text.chars().take(longest as usize).collect(),
+        }
+    }
+
     /// An earlier successful operation with that "f", including its "result".
     pub fn earlier(&self, f: &str) -> Option<Json> {
         Some(ask(object! {"earlier": f})).filter(|op| !op.is_null())

@@ -41,6 +41,7 @@ Json SweepCoverage::ToJson() const {
     if (MustBeMet(known.assertion) && known.met.seeds == 0) unmet.emplace_back(NameOf(known.assertion));
   }
   json.Set("unmet_assertions", std::move(unmet));
+  labels_.AddTo(&json);
   return json;
 }
 
@@ -48,7 +49,7 @@ void SweepCoverage::Count(uint64_t seed, Seen* seen) {
   if (seen->seeds++ == 0 || seed < seen->least_seed) seen->least_seed = seed;
 }
 
-void SweepCoverage::Add(uint64_t seed, const Coverage& coverage) {
+void SweepCoverage::Add(uint64_t seed, const Coverage& coverage, const Settings& drawn) {
   ++seeds_;
   last_.insert(seed);
   if (last_.size() > kLastSeeds) last_.erase(last_.begin());
@@ -69,6 +70,7 @@ void SweepCoverage::Add(uint64_t seed, const Coverage& coverage) {
     if (seen.succeeded) Count(seed, &succeeded);
   }
   exercise_.Add(seed, coverage);
+  labels_.Add(coverage, drawn);
 }
 
 size_t SweepCoverage::NewPairs() const {
@@ -107,7 +109,7 @@ std::string SweepCoverage::Unseen() const {
 std::vector<std::string> SweepCoverage::UnmetAssertions() const {
   std::vector<std::string> unmet;
   for (const auto& [name, known] : assertions_) {
-    if (MustBeMet(known.assertion) && known.met.seeds == 0) {
+    if (MustBeMet(known.assertion) && known.met.seeds == 0 && !IsLabel(known.assertion)) {
       unmet.push_back(EscapeForTerminal(NameOf(known.assertion)));
     }
   }
@@ -138,7 +140,8 @@ std::string SweepCoverage::Table() const {
   }
   for (const auto& [fault, seen] : faults_) rows.emplace_back(seen, Concat("fault: ", EscapeForTerminal(fault)));
   for (const auto& [name, known] : assertions_) {
-    rows.emplace_back(known.met, Concat("assertion: ", EscapeForTerminal(NameOf(known.assertion))));
+    rows.emplace_back(
+        known.met, Concat(IsLabel(known.assertion) ? "" : "assertion: ", EscapeForTerminal(NameOf(known.assertion))));
   }
   for (const auto& [name, known] : commands_) {
     rows.emplace_back(known.succeeded, Concat("command: ", EscapeForTerminal(name)));

@@ -12,6 +12,7 @@
 
 #include "sim/loop/coverage.h"
 #include "tools/explain/sweep_exercise.h"
+#include "tools/explain/sweep_labels.h"
 #include "tools/run/config.h"
 
 namespace gyre {
@@ -28,10 +29,11 @@ class SweepCoverage {
   void Expect(std::vector<std::string> faults) { possible_ = std::move(faults); }
   void Expect(const RunConfig& config);
   const SweepExercise& exercise() const { return exercise_; }
+  const SweepLabels& labels() const { return labels_; }
   // The content of --exercised.
   Json ToJson() const;
   // Each seed once.
-  void Add(uint64_t seed, const Coverage& coverage);
+  void Add(uint64_t seed, const Coverage& coverage, const Settings& drawn = {});
 
   // "41 orders of messages (2 new in the last 100 seeds), faults: kill, loss"; the orders are the pairs,
   // and say nothing as long as all seeds are among the last. Empty: there is nothing to say.
@@ -71,6 +73,7 @@ class SweepCoverage {
   std::map<std::string, Seen> operations_;       // the seeds in which each succeeded
   std::optional<std::vector<std::string>> possible_;
   SweepExercise exercise_;
+  SweepLabels labels_;
   uint64_t seeds_ = 0;
   std::set<uint64_t> last_;  // the kLastSeeds greatest
 };

@@ -81,7 +81,7 @@ void SweepReport::Add(const SweepOutcome& outcome) {
   ++count_;
   ++by_status_[outcome.status];
   if (outcome.against.has_value()) changes_.Add(SeedOf(outcome), *outcome.against, EndOf(outcome));
-  coverage_.Add(outcome.seed, outcome.summary.coverage);
+  coverage_.Add(outcome.seed, outcome.summary.coverage, outcome.settings);
   unpaused_.insert(outcome.summary.unpaused.begin(), outcome.summary.unpaused.end());
   if (const std::optional<bool> paused = outcome.summary.paused_threads) {
     paused_seeds_ = paused_seeds_.value_or(0) + (*paused ? 1 : 0);
@@ -168,10 +168,12 @@ std::string SweepReport::CoverageText() const {
   if (const std::string useless = coverage_.UselessOperations(); !useless.empty()) {
     out += Concat("operations that never succeeded: ", useless, "\n");
   }
-  out += coverage_.exercise().Text();
+  out += coverage_.exercise().Text() + coverage_.labels().Text();
   if (!has_passed) return out;
   out += coverage_.exercise().PlanText();
-  for (const std::string& warning : coverage_.exercise().Warnings()) out += Concat("\nWarning: ", warning, "\n");
+  std::vector<std::string> warnings = coverage_.exercise().Warnings();
+  if (std::string missing = coverage_.labels().Warning(); !missing.empty()) warnings.push_back(std::move(missing));
+  for (const std::string& warning : warnings) out += Concat("\nWarning: ", warning, "\n");
   return out;
 }
 

@@ -8,8 +8,11 @@
 #include "absl/strings/str_join.h"
 #include "checkers/commands.h"
 #include "checkers/serial/trial.h"
+#include "checkers/witness.h"
 #include "sim/base/concat.h"
 #include "sim/faults/long_outage.h"
+#include "sim/test_output/runners.h"
+#include "tools/base/console.h"
 #include "tools/run/containers.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
@@ -87,6 +90,26 @@ std::vector<OutcomesSeen> OutcomesOf(const RunConfig& config, const SimulationRe
   return all;
 }
 
+// An error is named by its code, or else by its text without values.
+ErrorCounts ErrorCountsOf(const RunConfig& config, const History& history) {
+  constexpr size_t kMaxErrorKinds = 50;
+  constexpr size_t kErrorKindColumns = 80;
+  const CheckOptions options = CheckOptionsOf(config);
+  const ValueMasker masker = MaskerOf(config.secrets);
+  ErrorCounts counts;
+  for (const Op& op : history.ops()) {
+    if (op.process == kNemesis || op.error.is_null() || op.recovery) continue;
+    const Json& error = op.error.is_array() && !op.error.AsArray().empty() ? op.error.AsArray()[0] : op.error;
+    std::string text = error.is_string() ? error.AsString() : error.Dump();
+    masker.Mask(&text);
+    if (!op.error.is_array()) text = test_output::MaskValues(text);
+    std::pair kind(std::string(NodeOf(op, options)), Shortened(text, kErrorKindColumns));
+    if (counts.size() >= kMaxErrorKinds && !counts.contains(kind)) kind.second = "(others)";
+    ++counts[kind];
+  }
+  return counts;
+}
+
 // The name must not depend on the number of nodes, which a sweep may vary.
 std::string NameOfReplicas(const RunConfig& config, const std::vector<const NodeConfig*>& replicas) {
   const bool is_named =
@@ -135,6 +158,7 @@ Coverage CoverageOf(const RunConfig& config, const SimulationResult& simulation)
   coverage.commands = CommandsSeen(config, simulation.history);
   coverage.operations = OperationsSeen(config, simulation.history);
   coverage.outcomes = OutcomesOf(config, simulation);
+  coverage.error_counts = ErrorCountsOf(config, simulation.history);
   coverage.services = ServicesOf(config, simulation.coverage.services);
   return coverage;
 }

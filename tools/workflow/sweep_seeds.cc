@@ -341,6 +341,7 @@ class Sweep {
     const RunConfig config = RunOf(ended.job);
     outcome.replay = ShellCommand(config);
     outcome.drawn = test_.UnaskedFaults(ended.job);
+    if (test_.varies()) outcome.settings = test_.DrawnAt(ended.job);
     if (ended.line.empty()) {
       outcome.status = ExitStatus::kBug;
       outcome.killed = WIFSIGNALED(ended.wait_status) && WTERMSIG(ended.wait_status) == SIGKILL;

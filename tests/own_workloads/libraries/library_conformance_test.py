@@ -58,6 +58,12 @@ MODEL = [
     (check({"f": "a"}, {"f": "total", "result": 3}, {"f": "total", "outcome": "unknown"}), {"violation": None}),
 ]
 
+# Pairs of the bound of a draw and its value: a boolean, a weighted choice, a list of up to three digits, and a text.
+DRAWS = [(2, 1), (10, 9), (3, 2), (8, 0), (10, 4), (8, 0), (10, 5), (8, 1), (10, 6),
+         (5, 3), (8, 1), (24, 6), (8, 1), (24, 21), (8, 7), (24, 16), (8, 1), (24, 0), (8, 7), (9, 7)]
+DRAWN = {"f": "rare", "flag": True, "digits": [4, 6], "text": "'\U0001f600\0'\U0001f600\0'"}
+TICKETS = "-w echo --bin ./ticket_node.py --node-count 2 --time-limit 2 --rate 10 --rpc-timeout 0.1 --nemesis kill --nemesis-interval 0.3"
+
 # The client, the node, the operation, and fields of the response. An error only has to contain the given text.
 DRIVER = [
     ("c1", "up", {"f": "count"}, {"outcome": "ok", "result": 1}),
@@ -76,7 +82,7 @@ DRIVER = [
 
 
 class Conformance:
-    """A subclass has `tool`, `build` and `command`."""
+    """A subclass has `tool`, `build`, and the commands of two programs: `command` and `tickets`."""
 
     maxDiff = None
 
@@ -89,17 +95,17 @@ class Conformance:
             shutil.copytree(directory, cls.scratch, dirs_exist_ok=True)
         subprocess.run(["bash", "-ec", cls.build], cwd=cls.scratch, check=True)
 
-    def start(self, **options):
+    def start(self, command=None, **options):
         signal.alarm(120)  # A program that does not respond must not block the test.
         self.addCleanup(signal.alarm, 0)
-        program = self.enterContext(subprocess.Popen(self.command.split(), cwd=self.scratch, stderr=subprocess.PIPE,
+        program = self.enterContext(subprocess.Popen((command or self.command).split(), cwd=self.scratch, stderr=subprocess.PIPE,
                                                      encoding="utf-8", **options))
         self.addCleanup(program.kill)
         return program
 
-    def start_model(self, **variables):
+    def start_model(self, command=None, **variables):
         ours, its = map(self.enterContext, socket.socketpair())
-        program = self.start(stdin=subprocess.DEVNULL, pass_fds=[its.fileno()],
+        program = self.start(command, stdin=subprocess.DEVNULL, pass_fds=[its.fileno()],
                              env={**os.environ, **variables, "GYRE_WORKLOAD_FD": str(its.fileno())})
         its.close()
         stream = self.enterContext(ours.makefile("rw", encoding="utf-8"))
@@ -124,8 +130,39 @@ class Conformance:
     def test_description(self):
         description = self.start_model()[1]({"type": "describe"})["workload"]
         self.assertEqual(set(description.pop("methods")) - {"model_lines"}, {"generate", "invoke", "step", "check", "check_final"})
+        self.assertEqual([description.pop(name, None) or [] for name in ("event_kinds", "required_labels")], [[], []])
+        description.pop("files", None)
         self.assertEqual(description, {"version": 1, "initial": {"n": 0}, "timed": True, "keep_clients": True, "final": [{"f": "total"}],
                                        "nodes": ["up"], "checker": "set", "checker_options": {"strict": True}})
+
+    def test_draws_and_labels(self):
+        ask = self.start_model(self.tickets)[1]
+        message = ask({"type": "generate", "index": 0})
+        for bound, value in DRAWS:
+            self.assertEqual(message, {"draw": bound})
+            message = ask({"value": value})
+        self.assertEqual(message, {"op": DRAWN, "labels": ["drawn"]})
+        self.assertEqual(ask({"type": "check_events", "events": []}), {"violation": None})
+
+    def test_an_older_gyre_cannot_skip_check_events(self):
+        program, ask = self.start_model(self.tickets)
+        self.assertIsNone(ask({"type": "describe"}))
+        self.assertIn("Update gyre", program.stderr.read())
+
+    def test_a_property_from_the_sweep_to_the_fix(self):
+        def gyre(line, status):
+            done = subprocess.run(["sh", "-c", f"{GYRE} {line}"], cwd=self.scratch, text=True, stdout=subprocess.PIPE,
+                                  stderr=subprocess.STDOUT, check=False)
+            self.assertEqual(done.returncode, status, done.stdout)
+            return done.stdout
+
+        report = gyre(f"sweep {TICKETS} --properties '{self.tickets}' --seeds 1-5 --fixed --stop-after 1 --jobs 1", 1)
+        self.assertRegex(report, r"(?i)invariant-violated \(tickets\.\w+:\d+\): a ticket is claimed twice")
+        self.assertIn("\n2 operations, 1 fault", gyre("shrink store/latest --jobs 1", 1))
+        gyre("save store/latest tickets.json --nearby 0", 0)
+        node = self.scratch / "ticket_node.py"
+        node.write_text("".join(line for line in node.read_text().splitlines(True) if "# the bug" not in line))
+        self.assertRegex(gyre("replay tickets.json --nearby 1", 0), "labels +a ticket is claimed")
 
     def test_a_kept_client_lives_through_an_unknown_outcome(self):
         program, send = self.start_driver()
@@ -208,15 +245,18 @@ class WithAssert(Conformance):
 
 class Python(WithAssert, unittest.TestCase):
     tool, build, command = sys.executable, "", f"{sys.executable} workload_probe.py"
+    tickets = f"{sys.executable} tickets.py"
 
 
 class Go(Conformance, unittest.TestCase):
-    tool, build, command = "go", "GOCACHE=$PWD/cache go build -o probe probe.go gyre.go", "./probe"
+    tool, command, tickets = "go", "./probe", "./tickets"
+    build = "for name in probe tickets; do GOCACHE=$PWD/cache go build -o $name $name.go gyre.go; done"
 
 
 class Java(WithAssert, unittest.TestCase):
-    tool, build = "javac", "javac -J-XX:TieredStopAtLevel=1 -Xlint:all -Werror -d classes Gyre.java Probe.java Seats.java"
+    tool, build = "javac", "javac -J-XX:TieredStopAtLevel=1 -Xlint:all -Werror -d classes Gyre.java Probe.java Seats.java Tickets.java"
     command = "java -XX:TieredStopAtLevel=1 -cp classes Probe"
+    tickets = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp classes Tickets"
 
     def test_a_check_with_other_parameters_is_a_mistake(self):
         program, ask = self.start_model(WRONG_PARAMETERS="1")
@@ -225,21 +265,25 @@ class Java(WithAssert, unittest.TestCase):
 
 
 class Rust(Conformance, unittest.TestCase):
-    tool, command = "rustc", "./probe"
+    tool, command, tickets = "rustc", "./probe", "./tickets"
     build = """rustc --edition 2021 -D warnings --crate-type lib gyre.rs
                rustc --edition 2021 -D warnings --extern gyre=libgyre.rlib probe.rs
+               rustc --edition 2021 -D warnings --extern gyre=libgyre.rlib tickets.rs
                rustc --edition 2021 -D warnings --extern gyre=libgyre.rlib --emit metadata seats.rs"""
 
 
-TSC = "tsc --strict --target es2022 --module nodenext --typeRoots none --skipDefaultLibCheck probe.ts seats.ts"
+TSC = "tsc --strict --target es2022 --module nodenext --typeRoots none --skipDefaultLibCheck probe.ts seats.ts tickets.ts"
 
 
 class CommonJs(Conformance, unittest.TestCase):
     tool, build, command = "tsc", f"""echo '{{"type": "commonjs"}}' >package.json; {TSC}""", "node probe.js"
+    tickets = "node tickets.js"
 
 
 class EsModule(Conformance, unittest.TestCase):
     tool, build, command = "tsc", f"""echo '{{"type": "module"}}' >package.json; {TSC}""", "node probe.js"
+    tickets = "node tickets.js"
+    test_a_property_from_the_sweep_to_the_fix = None  # CommonJs covers the same code.
 
 
 if __name__ == "__main__":

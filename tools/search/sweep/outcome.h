@@ -6,6 +6,7 @@
 #include <string>
 
 #include "sim/rules.h"
+#include "tools/base/command_line.h"
 #include "tools/base/exit_status.h"
 #include "tools/base/option.h"
 #include "tools/run/assumption.h"
@@ -39,6 +40,7 @@ struct SweepOutcome {
   std::optional<SeedEnd> against;  // with the old program
   Json files = {};                 // files that no earlier seed read (read_files.h), or null
   std::string saved_as = {};       // the seed file that already has the failure
+  Settings settings = {};          // all options that the seed drew
   Assumptions assumes = {};        // with which the seed does not fail; empty for a bug
 };
 inline Seed SeedOf(const SweepOutcome& outcome) { return {outcome.seed, outcome.summary.is_varied}; }

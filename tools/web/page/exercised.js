@@ -1,5 +1,7 @@
-// The part of a sweep's page that says what the sweep tested: services, operations, and assertions that no seed reached.
+// The part of a sweep's page that says what the sweep tested: labels, services, operations, errors, the plan and options.
 import {el, visible} from "./dom.js";
+
+const MAX_VALUES = 8;  // of one drawn option; more are shown as a range
 
 /**
  * @typedef {object} Service
@@ -19,6 +21,13 @@ import {el, visible} from "./dom.js";
  * @property {string[]} unmet_assertions
  * @property {string[]} unreached_model_lines
  * @property {?string} warning
+ * @property {{name: string, seeds: number, required: boolean}[]} [labels]
+ * @property {Record<string, Record<string, number>>} [drawn] seeds, by option and value
+ * @property {{node: string, error: string, count: number}[]} [errors]
+ * @property {number} [planned_outages]
+ * @property {string[]} [untried_outages]
+ * @property {number} [tried_pairs]
+ * @property {string[]} [faults_left_out]
  */
 
 /**
@@ -40,6 +49,46 @@ function reactionText(service) {
 }
 
 /**
+ * @param {number} part
+ * @param {number} all
+ */
+function share(part, all) {
+  return part === 0 ? "never" : `${part} of ${all} (${part * 100 < all ? "<1" : Math.floor(part * 100 / all)}%)`;
+}
+
+/** @param {Exercised} exercised */
+function planRows({planned_outages: planned, untried_outages: untried = [], tried_pairs: pairs, faults_left_out: leftOut = []}) {
+  return [
+    ["planned faults tried", planned ? `${planned - untried.length} of ${planned}` : ""],
+    ["not yet tried", untried.join(", ")],
+    ["pairs of faults tried", pairs ? String(pairs) : ""],
+    ["kinds left out", leftOut.join(", ")],
+  ].filter(([, text]) => text);
+}
+
+/**
+ * @param {Record<string, number>} seedsByValue
+ * @param {number} seeds
+ */
+function drawnText(seedsByValue, seeds) {
+  const values = Object.keys(seedsByValue).sort((a, b) => Number(a) - Number(b));
+  const drawn = Object.values(seedsByValue).reduce((sum, count) => sum + count, 0);
+  const parts = values.length > MAX_VALUES ? [`${values.length} values from ${values[0]} to ${values.at(-1)} (${drawn})`]
+    : values.map((value) => `${value} (${seedsByValue[value]})`);
+  return [...(drawn < seeds ? [`default (${seeds - drawn})`] : []), ...parts].join(", ");
+}
+
+/**
+ * One row for each error, and one column for each node that had any.
+ * @param {NonNullable<Exercised["errors"]>} errors
+ */
+function errorTable(errors) {
+  const nodes = [...new Set(errors.map(({node}) => node))].sort();
+  return table(["error", ...nodes.map((node) => visible(node))], [...new Set(errors.map(({error}) => error))].map((error) => [
+    error, ...nodes.map((node) => errors.find((each) => each.error === error && each.node === node)?.count ?? "")]));
+}
+
+/**
  * Some seeds carry a summary of all seeds up to them. Records of earlier releases have none.
  * @param {{state: string, exercised?: Exercised}[]} outcomes
  */
@@ -51,10 +100,15 @@ export function exercisedSection(outcomes) {
   return [
     el("h2", {}, latest.seeds === outcomes.length ? "Tested" : `Tested by the first ${latest.seeds} seeds`),
     latest.warning && !hasFailure ? el("p", {class: "words"}, `Warning: ${visible(latest.warning)}`) : null,
+    table(["label", "seeds"], (latest.labels ?? []).map(({name, seeds}) => [name, share(seeds, latest.seeds)])),
     table(["service", "faults", "longest outage", "reaction"], latest.services.map((service) => [
       service.name, service.faults.join(", ") || "none", `${service.longest_outage_s} s`, reactionText(service)])),
     table(["operation", "ok", "failed", "unknown"],
       latest.operations.map(({name, ok, failed, unknown}) => [name, ok, failed, unknown])),
+    errorTable(latest.errors ?? []),
+    table(["plan", ""], planRows(latest)),
+    table(["drawn option", "values (seeds)"],
+      Object.entries(latest.drawn ?? {}).map(([name, values]) => [`--${name}`, drawnText(values, latest.seeds)])),
     table(["assertions never satisfied"], latest.unmet_assertions.map((name) => [name])),
     table(["lines of the model that no seed reached"], latest.unreached_model_lines.map((place) => [place])),
   ];

@@ -101,7 +101,8 @@ class Page(unittest.TestCase):
     def test_hover_click_and_filter(self):
         browser = self.browser
         self.open_run(self.valid)
-        self.assertGreater(self.drawn(), 100)
+        self.assertEqual(self.drawn(), 0)
+        self.assertRegex(browser.text("#diagram-note"), r"up to \d+ per second")
         browser.whole_page("run-1280", 1280)
         browser.js("window.gyre.run.view.centre(5e9, 5e7);")
         self.assertGreater(self.drawn(), 5)

@@ -2,11 +2,10 @@
 // it, a click sets the cursor.
 import {colour, el, outcomeText, replace, svg, visible} from "./dom.js";
 
-const HEIGHT = 220;
+const HEIGHTS = {"latency-raw": 420, rate: 200};
 const TYPES = [["ok", 1], ["info", 3], ["fail", 2]];
-const QUANTILES = [[0.5, "median"], [0.95, "95%"], [1, "maximum"]];
 const FEW = 10;  // operations: of fewer only their latencies are drawn
-const DASHES = [[], [7, 4], [2, 3]];  // by quantile or outcome
+const DASHES = [[], [7, 4], [2, 3]];  // by outcome
 
 // The colour of the operation with this number. The golden angle keeps any number of hues apart.
 function hue(f) { return `hsl(${(210 + 137.5 * f) % 360} 70% 48%)`; }
@@ -44,7 +43,6 @@ export class Charts {
     replace(this.places);
     this.latencyRaw();
     if (this.run.calls.list.length < FEW) return;
-    this.latencyQuantiles();
     this.rate();
   }
 
@@ -54,7 +52,7 @@ export class Charts {
     this.places.append(place);
     const axis = {stroke: colour("dim"), grid: {stroke: colour("line"), width: 1}, ticks: {stroke: colour("line")}, font: "11px sans-serif"};
     const plot = new this.uPlot({
-      title, width: place.clientWidth || 320, height: HEIGHT, series: [{label: "time, s"}, ...series],
+      title, width: place.clientWidth || 320, height: HEIGHTS[id], series: [{label: "time, s"}, ...series],
       scales: {x: {time: false, range: [0, run.overview.end / 1e9]}, y},
       axes: [axis, {...axis, size: 60, values: (u, values) => values.map((v) => v === null ? "" : Number(v.toPrecision(6)).toString())}],
       legend: {show: series.length > 1, live: false},
@@ -146,22 +144,6 @@ export class Charts {
 
   x(width, count) { return Array.from({length: count}, (_, i) => (i + 0.5) * width); }
 
-  latencyQuantiles() {
-    const {calls, width, count} = this.buckets();
-    const series = [];
-    const data = [this.x(width, count)];
-    this.run.calls.f.forEach((name, f) => {
-      const by = Array.from({length: count}, () => []);
-      for (const call of calls) if (call.f === f) by[Math.floor(call.from / 1e9 / width)]?.push(this.latency(call));
-      for (const bucket of by) bucket.sort((a, b) => a - b);
-      QUANTILES.forEach(([q, title], i) => {
-        data.push(by.map((bucket) => bucket.length ? bucket[Math.min(Math.floor(bucket.length * q), bucket.length - 1)] : null));
-        series.push({label: `${visible(name)} ${title}, ms`, stroke: hue(f), width: 1.5, dash: DASHES[i], spanGaps: true, points: {show: false}});
-      });
-    });
-    this.plot("latency-quantiles", "Latency quantiles", data, series, {distr: 3, range: decades});
-  }
-
   rate() {
     const {calls, width, count} = this.buckets();
     const series = [];
@@ -186,7 +168,7 @@ export class Charts {
   resize() {
     for (const plot of this.plots) {
       const width = plot.root.parentElement.clientWidth;
-      if (width > 0 && width !== plot.width) plot.setSize({width, height: HEIGHT});
+      if (width > 0 && width !== plot.width) plot.setSize({width, height: plot.height});
     }
   }
 }

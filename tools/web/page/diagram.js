@@ -285,7 +285,7 @@ export class Diagram {
   }
 
   step(by) {
-    const at = this.view.message ?? Math.min(...this.painter.drawn.map((m) => m.number)) - 1;
+    const at = this.view.message ?? Math.min(...this.painter.inWindow.map((m) => m.number)) - 1;
     if (!Number.isFinite(at)) return;
     const next = at + by;
     if (next >= 0 && next < this.overview.messages) this.run.selectMessage(next);

@@ -5,6 +5,7 @@ import {isPacket, ratesOf} from "./tiles.js";
 const KINDS = ["server", "client", "service", "error", "lost"];
 const FEW = 400;      // messages that have arrow heads
 const VERY_FEW = 60;  // and words
+const MAX_PER_PIXEL = 1;  // messages; with more, arrows merge into stripes, so only the rate is shown
 const SHARES = {server: 4, service: 2, client: 1};
 const TYPES = ["", "ok", "fail", "info"];
 
@@ -14,6 +15,7 @@ export class Painter {
     this.head = head;
     this.axis = 0;    // pixels at the left, for the names of lanes
     this.drawn = [];  // messages, where they are: for the pointer
+    this.inWindow = [];  // the same, also where only their rate is drawn
     this.bars = [];   // operations
     this.isPacket = diagram.overview.types.map(isPacket);
     this.readColours();
@@ -36,9 +38,11 @@ export class Painter {
     const parts = d.tiles.window(d.view.from, d.view.to);
     this.faults();
     this.grid();
-    if (!d.alone) this.density(parts);
+    const places = this.inWindow = d.alone ? this.chainPlaces() : this.tilePlaces(parts);
+    this.showsRate = !d.alone && places.length * parts.stride > MAX_PER_PIXEL * d.width;
+    if (!d.alone && (this.showsRate || parts.stride > 1)) this.density(parts);
     this.operations();
-    this.messages(parts);
+    this.messages(this.showsRate ? [] : places);
     this.events();
     this.chain();
     this.faultNames();
@@ -126,12 +130,12 @@ export class Painter {
 
   // Where not all messages are drawn: how many there are, as the width of a band around the sender's line.
   density(parts) {
-    if (parts.stride === 1) return;
     const {c, diagram: d} = this;
     const rates = ratesOf(parts, d.laneOf).filter(({lane}) => this.y.has(lane));
     const most = rates.reduce((highest, {rate}) => Math.max(highest, rate), 0);
     c.fillStyle = this.colours.accent;
-    c.globalAlpha = 0.22;
+    this.peak = most * 1e9;  // messages per second of one lane
+    c.globalAlpha = this.showsRate ? 0.6 : 0.22;
     for (const {lane, from, to, rate} of rates) {
       // In whole pixels, which are filled several times as fast.
       const x = Math.round(d.x(from));
@@ -199,9 +203,9 @@ export class Painter {
     return {number, x1, y1, x2, y2, type, fate, sourceLane, targetLane, kind: this.kindOf(type, fate, sourceLane, targetLane)};
   }
 
-  messages(parts) {
+  messages(places) {
     const {c, diagram: d} = this;
-    this.drawn = d.alone ? this.chainPlaces() : this.tilePlaces(parts);
+    this.drawn = places;
     c.lineWidth = 1;
     c.globalAlpha = d.chain.size ? 0.25 : this.drawn.length > FEW ? 0.45 : 0.85;
     for (const kind of KINDS) {
@@ -384,8 +388,10 @@ export class Painter {
     const d = this.diagram;
     const text = d.tiles.failure ? d.tiles.failure.message
       : `${[Math.max(d.view.from, 0), d.view.to].map((ns) => seconds(ns, d.view.to - d.view.from > 1e8 ? 3 : 6)).join(" to ")}` +
-        (d.alone ? `; showing only the messages of op ${d.view.operation}` : stride > 1 ? `; showing 1 in ${stride} messages (the bands show the message rate); zoom in to see all` : "; showing all messages") +
-        (this.passing && !d.alone ? `; ${this.passing * stride} packets are hidden because they are in flight for this whole range` : "") +
+        (d.alone ? `; showing only the messages of op ${d.view.operation}`
+          : this.showsRate ? `; the bands show how many messages each lane sends, up to ${Number(this.peak.toPrecision(2))} per second; zoom in to see them`
+            : stride > 1 ? `; showing 1 in ${stride} messages (the bands show the message rate); zoom in to see all` : "; showing all messages") +
+        (this.passing && !d.alone && !this.showsRate ? `; ${this.passing * stride} packets are hidden because they are in flight for this whole range` : "") +
         (waiting ? " ..." : "");
     if (text !== this.said) d.note.textContent = this.said = text;
   }

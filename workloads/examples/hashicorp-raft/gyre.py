@@ -1,0 +1,1 @@
+../../sdk/workload/gyre.py

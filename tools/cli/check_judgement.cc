@@ -286,7 +286,7 @@ CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource&
   const bool has_only_properties = request.properties.has_value() && request.kind.empty();
   if (labelled->history.ok() && has_only_properties) {
     out.kind = "properties";
-    verdict = Verdict{.details = Json::Object(), .answers = 1};
+    verdict = Verdict{.details = Json::Object(), .anomalies = {}, .doubt = {}, .answers = 1};
   } else if (labelled->history.ok() && request.program != nullptr) {
     out.keyed = Says(request.opts, "keyed", true);
     request.program->ForgetLabels();

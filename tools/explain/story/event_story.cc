@@ -11,7 +11,7 @@ namespace gyre {
 namespace {
 
 constexpr size_t kMaxEventMoments = 6;
-constexpr size_t kEventColumns = 160;
+constexpr size_t kWitnessColumns = 160;
 constexpr size_t kCausesOfEvent = 4;
 
 // Puts the event into the timeline and the diagram, with the messages that led to it.
@@ -52,7 +52,7 @@ bool TellEvents(const Anomaly& anomaly, const Evidence& evidence, Story* story) 
     if (evidence.trace() != nullptr) AddToTimeline(events[i], evidence, story);
     if (i >= kMaxEventMoments / 2 && i + kMaxEventMoments / 2 < events.size()) continue;
     story->moments.push_back({Instant(NumberInEvent(events[i], "time_ns")), Moment::Kind::kOperation,
-                              EscapeForTerminal(EventInWords(events[i], kEventColumns))});
+                              EscapeForTerminal(EventInWords(events[i], kWitnessColumns))});
     story->subject = TextInEvent(events[i], "node");
   }
   std::ranges::stable_sort(story->moments, {}, &Moment::time);

@@ -25,10 +25,12 @@ constexpr std::string_view kSharedDirectories[] = {"/",          "/dev",     "/d
 // Both lists have sequences of full path components. A "*" at the end matches an optional version suffix.
 constexpr std::string_view kPackageDirectories[] = {".cargo/registry", ".m2/repository", "dist-packages",
                                                     "go/pkg/mod",      "node_modules",   "site-packages"};
-constexpr std::string_view kOtherDependencies[] = {
-    ".cargo",    ".rustup",     "bin/pytest*", "include/c++", "lib/gcc", "lib/python3*", "pkg/mod",
-    "pkg/tool",  "rust/deps",   "src/rustc*",  "sysdeps",     "usr/bin", "usr/include",  "usr/lib",
-    "usr/lib64", "usr/libexec", "usr/sbin",    "usr/share",   "vendor"};
+constexpr std::string_view kOtherDependencies[] = {".cargo", ".rustup", "bin/pytest*", "include/c++", "lib/gcc",
+                                                   "lib/python3*", "pkg/mod", "pkg/tool", "rust/deps", "src/rustc*",
+                                                   "sysdeps", "usr/bin", "usr/include", "usr/lib", "usr/lib64",
+                                                   "usr/libexec", "usr/sbin", "usr/share", "vendor",
+                                                   // The runtimes of the sanitizers.
+                                                   "compiler-rt/lib", "libsanitizer"};
 // Rust's standard library is built in /rustc/HASH, and Debian's in /build/rustc-ID/rustc-VERSION.
 constexpr std::string_view kDependencyPrefixes[] = {
     "/bin/", "/build/reproducible-path/rustc-", "/build/rustc-", "/lib/", "/rustc/", "node:"};

@@ -11,6 +11,7 @@
 #include <cstring>
 #include <string>
 
+#include "sim/host/arch/call_desk.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/vdso.h"
 #include "sim/host/tracee/elf_image.h"
@@ -38,7 +39,7 @@ class PatchedVdso {
  public:
   PatchedVdso() : original_(Original()) {
     // A mapping of its own, within 2^47 but beyond 2^32, as a node has it.
-    page_ = static_cast<Page*>(mmap(reinterpret_cast<void*>(0x600000000000), 4096, PROT_READ | PROT_WRITE,
+    page_ = static_cast<Page*>(mmap(reinterpret_cast<void*>(kClockPageAddress), 4096, PROT_READ | PROT_WRITE,
                                     MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
     code_ = static_cast<uint8_t*>(
         mmap(nullptr, original_.size(), PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));

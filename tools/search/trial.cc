@@ -6,6 +6,7 @@
 #include "checkers/serial/trial.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/input_watch.h"
 #include "sim/history/history_files.h"
 #include "tools/base/console.h"
 #include "tools/resolve/run_options.h"
@@ -157,9 +158,14 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   TraceRecorder recorder;
   if (request.report) RecordWith(&recorder, &surroundings);
   Json report;
+  timespec start = {};
+  clock_gettime(CLOCK_REALTIME, &start);
   absl::StatusOr<RunResult> result =
       request.run ? request.run(request.number, config, surroundings, &report) : Run(config, surroundings);
-  if (absl::IsDataLoss(result.status()) && given.saved_start != nullptr) {  // the snapshot could not be restored
+  // Each trial has its own process.
+  static int repeats_left = kMaxRepeatsForRewrites;
+  const bool lacks_snapshot = absl::IsDataLoss(result.status()) && given.saved_start != nullptr;
+  if (lacks_snapshot || MustRepeatRun(start, &repeats_left)) {
     surroundings = given;
     surroundings.saved_start = nullptr;
     return RunTrial(config, surroundings, request);

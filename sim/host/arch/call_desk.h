@@ -13,9 +13,15 @@ namespace gyre {
 // gyre chooses the address of a mapping of this size or more (calls/memory.cc).
 inline constexpr uint32_t kLargeMappingBytes = 2 << 20;
 
-// The address of the clock page in each program, far from the kernel's mappings when address randomization is off. Its
-// first word is L. The 4096-byte page holds ClockPage, then CallDesk, and ends with the fast path's stack.
-inline constexpr uint64_t kClockPageAddress = 0x600000000000;
+// The address of the clock page in each program. Its first word is L. The 4096-byte page holds ClockPage, then
+// CallDesk, and ends with the fast path's stack. All of gyre's mappings follow it, far above the heap of a
+// position-independent executable. Sanitizers reserve most other addresses: ThreadSanitizer allows 0x5500'0000'0000 to
+// 0x5680'0000'0000 on x86-64, and 0xaaaa'0000'0000 to 0xaaaf'0000'0000 on arm64 (tsan_platform.h).
+#if defined(__aarch64__)
+inline constexpr uint64_t kClockPageAddress = 0xaaae00000000;
+#else
+inline constexpr uint64_t kClockPageAddress = 0x560000000000;
+#endif
 inline constexpr size_t kClockLimitOffset = 16;  // of ClockPage::limit
 inline constexpr size_t kDeskOffset = 128;
 inline constexpr size_t kHandlerStackBytes = 1024;  // 256 for its entry; ../meson.build limits the rest

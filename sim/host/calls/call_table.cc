@@ -24,6 +24,7 @@
 
 #include "sim/base/check.h"
 #include "sim/host/calls/call_row.h"
+#include "sim/host/calls/leak_checker.h"
 
 namespace gyre {
 namespace {
@@ -37,6 +38,22 @@ Outcome OnForbidden(Call& call) {
   call.node.unsupported.insert(FindCall(call.nr)->name);
   call.node.Find("refused-call", "refused-call", {{"call", FindCall(call.nr)->name}});
   return Return(-EPERM);
+}
+
+Outcome OnPtrace(Call& call) {
+  const std::optional<Outcome> outcome = EmulatePtrace(call);
+  return outcome.has_value() ? *outcome : OnForbidden(call);
+}
+
+Outcome OnOldGetdents(Call& call) {
+  const std::optional<Outcome> outcome = EmulateThreadListing(call);
+  if (!outcome.has_value()) call.node.unsupported.insert("getdents");
+  return outcome.value_or(Return(-ENOSYS));
+}
+
+// The question is harmless, and sanitizers ask it.
+Outcome OnPersonality(Call& call) {
+  return static_cast<uint32_t>(call.args[0]) == UINT32_MAX ? Pass() : OnForbidden(call);
 }
 
 // A user namespace alone changes only who a process is, and gives it no way out. Servers that refuse to be root need it
@@ -94,7 +111,7 @@ constexpr CallRow kOthers[] = {
     ALLOW(get_mempolicy, kOwn),
     ALLOW(get_thread_area, kOwn),
     ALLOW(getcwd, kFiles),
-    REFUSE(getdents, ENOSYS, "getdents64 is what programs use"),
+    TRAP(getdents, OnOldGetdents, "only LeakSanitizer's use of it"),
     ALLOW(getegid, kOwn),
     ALLOW(geteuid, kOwn),
     ALLOW(getgid, kOwn),
@@ -158,7 +175,7 @@ constexpr CallRow kOthers[] = {
     FORBID(open_by_handle_at),
     FORBID(open_tree),
     REFUSE(perf_event_open, ENOSYS, kNoSuch),
-    FORBID(personality),
+    TRAP(personality, OnPersonality, "can be read, but not changed"),
     FORBID(pidfd_getfd),
     ALLOW(pipe, kOwn),
     ALLOW(pipe2, kOwn),
@@ -169,7 +186,7 @@ constexpr CallRow kOthers[] = {
     FORBID(process_mrelease),
     FORBID(process_vm_readv),
     FORBID(process_vm_writev),
-    FORBID(ptrace),
+    TRAP(ptrace, OnPtrace, "only LeakSanitizer's use of it"),
     REFUSE(putpmsg, ENOSYS, kNoSuch),
     REFUSE(query_module, ENOSYS, kNoSuch),
     FORBID(quotactl),

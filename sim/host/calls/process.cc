@@ -20,6 +20,7 @@
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/closing.h"
 #include "sim/host/calls/futex.h"
+#include "sim/host/calls/leak_checker.h"
 #include "sim/host/calls/processor.h"
 #include "sim/host/calls/signal.h"
 #include "sim/host/calls/streams.h"
@@ -160,16 +161,20 @@ void StopProcess(NodeState& node, Process& process, int signal) {
   TellParent(node, process);
 }
 
-void ContinueProcess(NodeState& node, Process& process) {
-  if (!process.stopped || !process.alive || process.is_dying) return;
+void ResumeThreads(NodeState& node, Process& process) {
   process.stopped = false;
-  process.stop_news = 0;
-  process.continue_news = true;
   std::erase_if(node.parked, [&](Thread* thread) {
     if (thread->process != &process) return false;
     node.run_queue.push_back(thread);
     return true;
   });
+}
+
+void ContinueProcess(NodeState& node, Process& process) {
+  if (!process.stopped || !process.alive || process.is_dying) return;
+  process.stop_news = 0;
+  process.continue_news = true;
+  ResumeThreads(node, process);
   TellParent(node, process);
 }
 
@@ -282,6 +287,7 @@ bool AreValidWaitArguments(const Call& call, uint32_t options) {
 Outcome OnWait(Call& call) {
   const uint64_t options = call.nr == SYS_wait4 ? call.args[2] : call.args[3];
   if (!AreValidWaitArguments(call, static_cast<uint32_t>(options))) return Pass();
+  if (const std::optional<Outcome> outcome = EmulateWaitForTracee(call)) return *outcome;
   bool any = false;
   Process* child = ChildWithNews(call, &any);
   if (child != nullptr && child->alive) return TellStop(call, *child);
@@ -299,6 +305,11 @@ Outcome OnClone(Call& call) {
   uint64_t flags = 0;
   if (call.nr == SYS_clone) flags = call.args[0];
   if (call.nr == SYS_clone3 && !ReadValue(call.pid(), call.args[0], &flags)) return Return(-EFAULT);
+  // The helper of LeakSanitizer (leak_checker.h).
+  if (call.nr == SYS_clone && (flags & (CLONE_VM | kUntraced)) == (CLONE_VM | kUntraced)) {
+    flags &= ~kUntraced;
+    call.thread.regs.SetArgument(0, flags);
+  }
   if ((flags & (kNewNamespaces | kUntraced)) != 0) {
     call.node.Find("call", "untraced-process");
     call.node.unsupported.insert("clone with a new namespace");

@@ -12,5 +12,7 @@ void LeaveChildrenOf(NodeState& node, const Thread& thread);
 // Stops and continues, as the node sees them: its threads get no turn meanwhile.
 void StopProcess(NodeState& node, Process& process, int signal);
 void ContinueProcess(NodeState& node, Process& process);
+// The same, but the parent is not told.
+void ResumeThreads(NodeState& node, Process& process);
 
 }  // namespace gyre

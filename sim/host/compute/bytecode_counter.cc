@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/base/check.h"
+#include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/counting_jump.h"
 #include "sim/host/source/python_runtime.h"
 #include "sim/host/tracee/code_patcher.h"
@@ -17,10 +18,9 @@
 namespace gyre {
 namespace {
 
-// Next to the clock page (vdso_page.cc), far from where the kernel puts anything.
-constexpr uint64_t kJumpsAddress = 0x600000100000;
+constexpr uint64_t kJumpsAddress = kClockPageAddress + 0x100000;
 constexpr uint64_t kJumpsBytes = kOpcodes * kCountingJumpBytes;
-constexpr uint64_t kCounterAddress = 0x600000200000;
+constexpr uint64_t kCounterAddress = kClockPageAddress + 0x200000;
 
 }  // namespace
 

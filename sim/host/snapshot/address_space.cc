@@ -9,6 +9,7 @@
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/snapshot/proc_text.h"
 #include "sim/host/tracee/code_patcher.h"
+#include "sim/host/tracee/used_pages.h"
 
 namespace gyre::snapshot {
 namespace {
@@ -68,7 +69,8 @@ class AddressSpace::PageReader {
 
   void SaveOwnPages(Region& region) {
     constexpr uint64_t kWindowBytes = 1 << 28;
-    for (uint64_t from = region.start; from < region.end && attempt_.ok(); from += kWindowBytes) {
+    for (uint64_t from = region.start; from < region.end && attempt_.ok();
+         from = NextUsedPage(page_map_.get(), from + kWindowBytes, region.end)) {
       const std::vector<uint64_t> entries = Entries(from, std::min(kWindowBytes, region.end - from));
       for (size_t i = 0; i < entries.size(); ++i) {
         if ((entries[i] & kGuardPage) != 0) region.guard_pages.push_back(from + i * page_);

@@ -9,13 +9,14 @@
 #include <string>
 #include <vector>
 
+#include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/registers.h"
 #include "sim/host/snapshot/attempt.h"
 
 namespace gyre::snapshot {
 
-// The temporary mapping for a batch's code, calls and data. Without address randomization no program comes near it.
-inline constexpr uint64_t kWorkArea = 0x620000000000;
+// The temporary mapping for a batch's code, calls and data.
+inline constexpr uint64_t kWorkArea = kClockPageAddress + 0x10000000;
 inline constexpr uint64_t kWorkAreaBytes = 4 << 20;
 
 class CallBatch {

@@ -8,6 +8,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/host/tracee/remote.h"
+#include "sim/host/tracee/used_pages.h"
 
 namespace gyre {
 namespace {
@@ -21,6 +22,7 @@ std::vector<uint64_t> FindWords(pid_t pid, auto matches) {
   std::vector<uint64_t> words(kPagesPerRead * PageSize() / sizeof(uint64_t));
   for (const Mapping& mapping : ReadMappings(pid)) {
     if (!mapping.writable || mapping.shared || mapping.inode != 0) continue;
+    if (mapping.end - mapping.start >= kMinShadowMappingBytes) continue;
     for (uint64_t at = mapping.start; at < mapping.end; at += kPagesPerRead * PageSize()) {
       std::array<uint64_t, kPagesPerRead> pages = {};
       const auto offset = static_cast<off_t>(at / PageSize() * sizeof pages[0]);

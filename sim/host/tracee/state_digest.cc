@@ -14,6 +14,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/arch/call_desk.h"
+#include "sim/host/tracee/used_pages.h"
 
 namespace gyre {
 namespace {
@@ -61,7 +62,14 @@ uint64_t DigestOfState(const Thread& thread) {
   }
   const ScopedFd pagemap(open(absl::StrCat("/proc/", pid, "/pagemap").c_str(), O_RDONLY | O_CLOEXEC));
   for (const Mapping& mapping : ReadMappings(pid)) {
-    if (mapping.writable && mapping.start != kClockPageAddress) digest += DigestOfMapping(pid, pagemap, mapping);
+    if (!mapping.writable || mapping.start == kClockPageAddress) continue;
+    if (mapping.end - mapping.start >= kMinShadowMappingBytes) continue;
+    constexpr uint64_t kWindowBytes = 1 << 28;
+    for (Mapping window = mapping; window.start < mapping.end;
+         window.start = NextUsedPage(pagemap.get(), window.end, mapping.end)) {
+      window.end = std::min(mapping.end, window.start + kWindowBytes);
+      digest += DigestOfMapping(pid, pagemap, window);
+    }
   }
   return digest;
 }

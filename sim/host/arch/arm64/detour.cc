@@ -73,9 +73,9 @@ std::vector<CodePatch> DetourOf(const CallSite& site, uint64_t island) {
       0x93c82108,            // ror x8, x8, #8
       0x35000008 | 14 << 5,  // cbnz w8, large
       kRotateBack,
-      0xf2cc0008,  // movk x8, #0x6000, lsl #32
+      0xf2d555c8,  // movk x8, #0xaaae, lsl #32
       kSave,
-      0xd2cc001e,                          // movz x30, #0x6000, lsl #32
+      0xd2d555de,                          // movz x30, #0xaaae, lsl #32
       0xf2a0001e | (entry >> 16) << 5,     // movk x30, #entry, lsl #16
       0xf280001e | (entry & 0xffff) << 5,  // movk x30, #entry
       0xd63f03c0,                          // blr x30

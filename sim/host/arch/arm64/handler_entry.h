@@ -16,11 +16,11 @@ gyre_handler_entry:
     cbz x30, 1f
     .endr
     b 2f
-1:  movz x30, #0x6000, lsl #32      // the clock page
+1:  movz x30, #0xaaae, lsl #32      // the clock page
     ldr w30, [x30, #0x80]
     sub w30, w30, #1                // Is the desk open?
     cbnz w30, 2f
-    movz x30, #0x6000, lsl #32
+    movz x30, #0xaaae, lsl #32
     str x9, [x30, #0xff8]           // The stack is the end of the page: the thread's own may have no room.
     mov x9, sp
     str x9, [x30, #0xff0]
@@ -58,7 +58,7 @@ gyre_handler_entry:
     ldr x9, [x8, #0xaf8]
     add x9, x9, #12
     str x9, [x8, #0xaf8]
-3:  movz x30, #0x6000, lsl #32
+3:  movz x30, #0xaaae, lsl #32
     ldr x9, [x30, #0xff0]
     mov sp, x9
     mov w9, #1                      // open again
@@ -71,7 +71,7 @@ gyre_handler_entry:
 
 namespace gyre {
 
-static_assert(kClockPageAddress == uint64_t{0x6000} << 32 && kDeskOffset == 0x80 && kSpillOffset + 8 == 0xaf8);
+static_assert(kClockPageAddress == uint64_t{0xaaae} << 32 && kDeskOffset == 0x80 && kSpillOffset + 8 == 0xaf8);
 static_assert(static_cast<int>(CallDesk::State::kOpen) == 1 && static_cast<int>(CallDesk::State::kInside) == 2);
 static_assert(std::max({HANDLED_CALLS}) <= 0xff);
 

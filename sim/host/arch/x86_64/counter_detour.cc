@@ -20,7 +20,7 @@ __asm__(R"(
     lahf
     seto %al
     push %rax
-    movabs $0x600000000000, %rdx
+    movabs $0x560000000000, %rdx
     mov 80(%rdx), %ecx
     shr $14, %ecx
     mov $6, %eax
@@ -76,7 +76,7 @@ extern "C" const char gyre_rdtsc[], gyre_rdtsc_end[], gyre_rdtscp[], gyre_rdtscp
 namespace gyre {
 namespace {
 
-static_assert(kClockPageAddress == 0x600000000000);
+static_assert(kClockPageAddress == 0x560000000000);
 
 // Whether the byte may belong to a direct jump to `target`. Nothing shows where instructions begin. So decoding starts
 // at 15 consecutive bytes, of which one is the start of an instruction.

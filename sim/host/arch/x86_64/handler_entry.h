@@ -11,14 +11,14 @@ gyre_handler_entry:
     mov %rax, %r11
     lahf
     seto %al
-    movabs %rax, 0x600000000088     # saved_flags
+    movabs %rax, 0x560000000088     # saved_flags
     mov %r11, %rax
     .irp nr, )" EXPANDED_AS_TEXT(HANDLED_CALLS, SYS_epoll_wait, SYS_poll) R"(
     cmp $\nr, %rax
     je 1f
     .endr
     jmp 2f
-1:  movabs $0x600000000080, %r11    # the desk
+1:  movabs $0x560000000080, %r11    # the desk
     cmpl $1, (%r11)                 # open?
     jne 2f
     movl $2, (%r11)                 # inside
@@ -50,7 +50,7 @@ gyre_handler_entry:
     jz 2f
     add $2, %rcx
 2:  mov %rax, %r11
-    movabs 0x600000000088, %rax
+    movabs 0x560000000088, %rax
     add $127, %al                   # sets the overflow flag as it was
     sahf
     mov %r11, %rax
@@ -61,7 +61,7 @@ gyre_handler_entry:
 
 namespace gyre {
 
-static_assert(kClockPageAddress + kDeskOffset == 0x600000000080 && kDeskOffset + 0xf78 == 4096 - 8);
+static_assert(kClockPageAddress + kDeskOffset == 0x560000000080 && kDeskOffset + 0xf78 == 4096 - 8);
 static_assert(offsetof(CallDesk, saved_flags) == 8);
 static_assert(static_cast<int>(CallDesk::State::kOpen) == 1 && static_cast<int>(CallDesk::State::kInside) == 2);
 

@@ -15,6 +15,7 @@
 #include "sim/loop/assertion_line.h"
 #include "sim/net/port_unreachable.h"
 #include "sim/test_output/error_line.h"
+#include "sim/test_output/sanitizer_report.h"
 #include "sim/test_output/test_failure.h"
 
 namespace gyre {
@@ -402,6 +403,9 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
     server.restart_delay = Milliseconds(*server.policy->OnExit(death.code, (now - server.started).ns() / 1'000'000));
     return;
   }
+  // The report names the bug, and the log ends with its appendix.
+  if (!is_client && server.has_sanitizer_report && LastLineOf(server.log_tail).find("==ABORTING") != std::string::npos)
+    return;
   const char* const what = death.disk_failed ? "ended-by-disk"
                            : is_excused      ? "ended-with-child"
                            : is_client       ? "client-ended"
@@ -512,8 +516,25 @@ void Servers::TakeLogs(uint32_t node, const StepResult& result, Instant now) {
     Json facts = Json::ObjectOf({{"what", "data-race"}, {"stderr", race.substr(0, 4 * kLogTailBytes)}});
     AddFinding(node, {"data-race", std::move(facts), true}, now);
   }
+  if (MayEndSanitizerReport(result.log)) TakeSanitizerReport(node, result.log, now);
   assertions_.Read(node, Assertions::Stream::kLog, result.log, now);
   assertions_.Read(node, Assertions::Stream::kFile, result.assertions, now);
+}
+
+// A report need not change an exit status, and may come from a process whose status nobody reads.
+void Servers::TakeSanitizerReport(uint32_t node, const std::string& bytes, Instant now) {
+  const std::string& tail = servers_[node].log_tail;
+  const std::optional<SanitizerReport> report =
+      SanitizerReportIn(tail.size() > bytes.size() ? tail : bytes, bytes.size());
+  if (!report.has_value()) return;
+  servers_[node].has_sanitizer_report = true;
+  Json facts = Json::ObjectOf({{"what", report->line.empty() ? "sanitizer-without-line" : "sanitizer"},
+                               {"tool", report->tool},
+                               {"defect", report->defect},
+                               {"source", report->line},
+                               {"function", report->function},
+                               {"stderr", report->text.substr(0, 4 * kLogTailBytes)}});
+  AddFinding(node, {report->defect == "data race" ? "data-race" : "sanitizer", std::move(facts), true}, now);
 }
 
 void Servers::Log(uint32_t node, std::string_view bytes, Instant now) {

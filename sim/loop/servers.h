@@ -191,6 +191,7 @@ class Servers {
     std::vector<Packet> late_packets;   // arrived during its last step: its kernel answers them when it has ended
     std::string death;
     bool killed = false;                // by a fault: it may start again
+    bool has_sanitizer_report = false;
     bool has_excused_restart = false;   // the recovery check must then see it stay up
     bool has_excused_exit = false;      // then it counts as killed
     bool has_process_fault = false;
@@ -252,6 +253,7 @@ class Servers {
   void AddFindings(uint32_t node, std::vector<NodeFinding> findings, Instant now);
   // What it wrote beside its messages.
   void TakeLogs(uint32_t node, const StepResult& result, Instant now);
+  void TakeSanitizerReport(uint32_t node, const std::string& bytes, Instant now);
   void Log(uint32_t node, std::string_view bytes, Instant now);
   void Record(JournalRecord::Kind kind, uint32_t node, std::string_view text, Instant now);
 

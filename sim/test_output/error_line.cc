@@ -89,7 +89,7 @@ std::string TailWithError(std::string_view log, size_t size) {
 }
 
 std::string_view DataRaceIn(std::string_view log) {
-  const size_t begin = std::min(log.find("WARNING: DATA RACE\n"), log.find("WARNING: ThreadSanitizer: data race ("));
+  const size_t begin = log.find("WARNING: DATA RACE\n");
   if (begin == std::string_view::npos) return "";
   log.remove_prefix(begin);
   const size_t first = log.find("\n\n");

@@ -94,6 +94,12 @@ Failure FailureOfFinding(const RunFinding& finding, const MaskedFacts& facts) {
   if (finding.kind == kNoRecovery) return FailureOfOutage(finding, facts);
   Failure failure = {finding.kind};
   if (finding.kind == "assertion") failure.message = Shortened(facts["message"], kSiteColumns);
+  if (!facts["tool"].empty()) {
+    failure.message = Shortened(facts["defect"], kSiteColumns);
+    // UndefinedBehaviorSanitizer names no function, and a line's number changes with each edit.
+    const std::string file(test_output::TextBefore(facts["source"], ":"));
+    failure.place = Shortened(facts["function"].empty() ? file : facts["function"], kSiteColumns);
+  }
   if (finding.kind != "exit" && finding.kind != "signal") return failure;
   if (finding.facts.Find("failure") != nullptr) {
     failure.source = finding.node;
@@ -163,7 +169,8 @@ Failure FailureOf(const RunResult& result, const ValueMasker& secrets) {
   }
   Failure failure = first.anomaly != nullptr ? FailureOfAnomaly(*first.anomaly, {&first.anomaly->witness, &secrets})
                                              : FailureOfFinding(*first.finding, {&first.finding->facts, &secrets});
-  if (const CodeEvent* crash = FatalCrashOf(result); crash != nullptr && first.finding != nullptr) {
+  if (const CodeEvent* crash = FatalCrashOf(result);
+      crash != nullptr && first.finding != nullptr && failure.place.empty()) {
     if (const CodeFrame* frame = FrameOfCrash(*crash)) failure.place = Shortened(frame->line.function, kSiteColumns);
   }
   if (first.finding != nullptr && !result.anomalies.empty()) failure.symptom = result.anomalies[0].kind;

@@ -8,6 +8,7 @@
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/progress.h"
+#include "tools/store/seed_file.h"
 #include "tools/workflow/known_failures.h"
 #include "tools/workflow/save.h"
 #include "tools/workflow/single_run.h"
@@ -79,8 +80,13 @@ std::string SaveAsRegressionTest(const SweepOptions& options, const Console& con
   constexpr size_t kDigestCharacters = 8;
   std::string path = Concat(kSeedsDirectory, "/", found->result.failure.anomaly, "-",
                             found->result.digest.substr(0, kDigestCharacters), ".json");
-  // One run can have two bugs.
-  while (std::ranges::count(end->known, path) > 0) path.insert(path.rfind('.'), "-2");
+  // One run can have two bugs, and a changed program can have another bug at the same event.
+  const auto has_other_bug = [&] {
+    const absl::StatusOr<SeedFile> seed = ReadSeedFile(path);
+    return seed.ok() && Compare(seed->record.result.failure, found->result.failure, true) == FailureMatch::kOther &&
+           seed->record.result.valid == Validity::kInvalid;
+  };
+  while (std::ranges::count(end->known, path) > 0 || has_other_bug()) path.insert(path.rfind('.'), "-2");
   SaveOptions save;
   save.regression = true;
   save.pool = options.pool;

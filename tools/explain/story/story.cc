@@ -281,8 +281,15 @@ Story TellFinding(const RunFinding& finding, const Evidence& evidence) {
     AddDyingOutput(finding, evidence, &story);
     story.assertion = ErrorLineOf(story.printed);
   }
-  if (const Json* race = finding.facts.Find("stderr"); finding.kind == "data-race" && race && race->is_string()) {
-    story.printed = race->AsString();
+  const bool has_report = finding.kind == "data-race" || finding.kind == "sanitizer";
+  if (const Json* report = finding.facts.Find("stderr"); has_report && report != nullptr && report->is_string()) {
+    story.printed = report->AsString();
+    const auto is_heading = [&](const LogLine& line) {
+      return line.time == finding.time && !line.text.empty() && story.printed.starts_with(line.text);
+    };
+    const auto heading = std::ranges::find_if(evidence.log(), is_heading);
+    if (heading != evidence.log().end())
+      story.first_dying_line = static_cast<uint32_t>(heading - evidence.log().begin());
   }
   if (const Json* reply = finding.facts.Find("received"); reply != nullptr && reply->is_string()) {
     story.stacks.push_back({"The reply:", {EscapeForTerminal(reply->AsString())}, true});

@@ -241,6 +241,8 @@ constexpr Sentence kSentences[] = {
     {"assertion-without-type", Lead::kName,
      UNREADABLE "its assert_type is not always, sometimes or reachability: {line}"},
     {"data-race", Lead::kNode, "has a data race, which its race detector reported"},
+    {"sanitizer", Lead::kName, "has a bug at {source}: {defect} ({tool})"},
+    {"sanitizer-without-line", Lead::kName, "has a bug: {defect} ({tool}). To see the line, compile with -g"},
 
     // Limits, denied system calls and sources of nondeterminism.
     {"still-spinning", Lead::kNode,

@@ -1,0 +1,72 @@
+#!/usr/bin/env python3
+"""Real builds with the sanitizers of GCC and Clang: a correct program passes, and a report is a failure with its line."""
+
+import json
+import os
+import shutil
+import subprocess
+import unittest
+
+import runs
+
+SOURCE = os.path.join(runs.HERE, "sanitizers", "bugs.c")
+# The sanitizer that detects each bug, the finding, and a part of the report.
+BUGS = {"use-after-free": ("address", "sanitizer", "heap-use-after-free"), "leak": ("address", "sanitizer", "memory leaks"),
+        "race": ("thread", "data-race", "data race"), "overflow": ("undefined", "sanitizer", "signed integer overflow")}
+CLIENT = ("--client", "busybox wget -qO- http://app:8000/")
+
+
+def line_of(bug):
+    with open(SOURCE, encoding="utf-8") as source:
+        return next(f"bugs.c:{number}" for number, line in enumerate(source, 1) if line.endswith(f"// {bug}\n"))
+
+
+class Sanitizers(runs.RunsTestCase):
+    def build(self, compiler, sanitizer):
+        if not os.path.exists(self.path(sanitizer)):
+            shutil.copy(SOURCE, self.scratch)
+            subprocess.run([compiler, "-g", f"-fsanitize={sanitizer}", "bugs.c", "-o", sanitizer], cwd=self.scratch, check=True)
+        return f"./{sanitizer}"
+
+    def assert_reported(self, done, bug):
+        _, kind, defect = BUGS[bug]
+        self.assertIn(f"{line_of(bug)}: {defect}", " ".join(done.out.split()))
+        self.assertIn(f'"{kind}"', self.read("store/latest/run.json"))
+
+    def check_commands(self, compiler):
+        for sanitizer in "address", "thread", "undefined":
+            with self.subTest(sanitizer):
+                done = self.gyre("run", "--seed", 1, "--doublecheck", "--", self.build(compiler, sanitizer), "none", status=0)
+                self.assertNotIn("leaky", done.out + done.err)
+        for bug, (sanitizer, _, _) in BUGS.items():
+            with self.subTest(bug):
+                # The exit status of the sanitized program is lost.
+                script = f"{self.build(compiler, sanitizer)} {bug}; true"
+                self.assert_reported(self.gyre("run", "--seed", 1, "--", "sh", "-c", script, status=1), bug)
+
+    def test_gcc(self):
+        self.check_commands("gcc")
+
+    @runs.long
+    def test_clang(self):
+        self.check_commands("clang")
+
+    @runs.long
+    def test_a_server_is_swept_shrunk_and_fixed(self):
+        for bug in "use-after-free", "race":
+            with self.subTest(bug):
+                program = self.build("gcc", BUGS[bug][0])
+                self.write("server", f"#!/bin/sh\nexec {program} serve {bug}\n", 0o755)
+                test = ("--files", ".", "--service", "app=./server", *CLIENT, "--seeds", "1-4", "--seeds-per-start", 4)
+                self.gyre("sweep", *test, *runs.FIRST_FAILURE, "--out", f"{bug}.jsonl", status=1)
+                self.gyre("shrink", json.loads(self.read(f"{bug}.jsonl").splitlines()[0])["store"], status=1)
+                self.assert_reported(self.gyre("replay", status=1), bug)
+                self.assertIn(line_of(bug), self.gyre("explain").out.splitlines()[0])
+                self.gyre("save", "store/latest", f"seeds/{bug}.json", "--regression", "--nearby", 0, status=0)
+                self.write("server", f"#!/bin/sh\nexec {program} serve none\n", 0o755)
+                self.gyre("replay", f"seeds/{bug}.json", "--nearby", 1, status=0)
+                self.assertNotIn("leaky", self.gyre("sweep", *test, "--doublecheck", status=0).out)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,8 +1,10 @@
 #include "sim/base/input_watch.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <linux/magic.h>
 #include <sys/vfs.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
@@ -13,6 +15,7 @@
 
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
 #include "sim/base/project.h"
 #include "sim/base/shared_table.h"
 
@@ -20,6 +23,8 @@ namespace gyre {
 namespace {
 
 constexpr std::string_view kChangedKey = "changed";
+constexpr std::string_view kContentPrefix = "content ";
+constexpr std::string_view kRewritePrefix = "rewrite ";
 constexpr std::string_view kMinorPrefix = "minor ";
 constexpr std::string_view kOutlinePrefix = "outline ";
 
@@ -60,6 +65,51 @@ bool IsNewerThanWatch(const std::string& path, const struct stat& status) {
   // The clock may have been set back since the file was written.
   return status.st_ctim.tv_sec <= std::time(nullptr) + 1 &&
          std::ranges::count(kLocal, static_cast<uint32_t>(system.f_type)) > 0;
+}
+
+// Whether the file has existed since before the watch, and has the size that runs saw. An earlier run that has not read
+// it would then be the same with its current content.
+bool IsOnlyRewritten(const std::string& path, const struct stat& status) {
+  struct statx birth = {};
+  if (statx(AT_FDCWD, path.c_str(), 0, STATX_BTIME, &birth) != 0 || (birth.stx_mask & STATX_BTIME) == 0) return false;
+  const FileOutline first = FirstOutlineOf(path, {status.st_mode, status.st_size});
+  // A moved file has its old times, and a file that is being written is often empty.
+  return !IsLater({birth.stx_btime.tv_sec, birth.stx_btime.tv_nsec}, input_watch->start) &&
+         IsLater(status.st_mtim, input_watch->start) && status.st_size > 0 && first.size == status.st_size &&
+         first.mode == status.st_mode;
+}
+
+// Empty for a file that takes too long to read.
+std::string ContentOfInput(const std::string& path, const struct stat& status) {
+  constexpr off_t kMaxHashedBytes = off_t{1} << 30;
+  if (status.st_size > kMaxHashedBytes) return "";
+  const absl::StatusOr<Digest> digest = DigestOfFile(path);
+  return digest.ok() ? Concat(status.st_mode, " ", digest->Hex()) : "";
+}
+
+// Whether the file has its first content. A build may have removed it or written a part, so this waits until the file
+// has not changed for a second.
+bool HasFirstContent(const std::string& path) {
+  constexpr int kQuietPolls = 20;
+  constexpr int kMaxPolls = 400;
+  constexpr useconds_t kPollMicroseconds = 50'000;
+  const std::string_view first = input_watch->others.Find(Concat(kContentPrefix, path)).value_or("");
+  std::string stamp;
+  for (int poll = 0, quiet = 0; !first.empty() && poll < kMaxPolls && quiet < kQuietPolls; ++poll, ++quiet) {
+    struct stat status = {};
+    if (stat(path.c_str(), &status) == 0 && std::exchange(stamp, StampOfInput(status)) != StampOfInput(status)) {
+      const std::string key = Concat(kRewritePrefix, stamp, path);
+      if (input_watch->others.Find(key).has_value()) return true;
+      if (ContentOfInput(path, status) == first) {
+        input_watch->others.Insert(key, {reinterpret_cast<const char*>(&status.st_ctim), sizeof status.st_ctim});
+        NoteMinorInput(path);  // build tools see its real time
+        return true;
+      }
+      quiet = status.st_ctim.tv_sec + 2 < std::time(nullptr) ? kQuietPolls : 0;
+    }
+    usleep(kPollMicroseconds);
+  }
+  return false;
 }
 
 bool has_own_listings = false;
@@ -106,11 +156,21 @@ UnwatchedDirectory::UnwatchedDirectory(std::string path) : path_(std::move(path)
 
 UnwatchedDirectory::~UnwatchedDirectory() { UnwatchedPaths().erase(std::ranges::find(UnwatchedPaths(), path_)); }
 
-void NoteInput(const std::string& path, const struct stat& status) {
-  if (!IsWatched(path)) return;
-  const std::string stamp = StampOfInput(status);
-  const bool is_new = !input_watch->inputs.Find(path).has_value() && IsNewerThanWatch(path, status);
-  if (is_new || input_watch->inputs.Insert(path, stamp) != stamp) ReportChangedInput(path);
+void NoteInput(const std::string& path, const struct stat& status, InputIdentity identity) {
+  if (!IsWatched(path) || input_watch->inputs.Find(path).has_value()) return;
+  if (IsNewerThanWatch(path, status) && (identity == InputIdentity::kStatus || !IsOnlyRewritten(path, status)))
+    return ReportChangedInput(path);
+  if (identity == InputIdentity::kContent) {
+    const std::string content = ContentOfInput(path, status);
+    struct stat after = {};
+    if (stat(path.c_str(), &after) == 0 && StampOfInput(after) == StampOfInput(status))
+      input_watch->others.Insert(Concat(kContentPrefix, path), content);
+  }
+  input_watch->inputs.Insert(path, StampOfInput(status));
+}
+
+void NoteMissingInput(const std::string& path) {
+  if (IsWatched(path) && !input_watch->inputs.Find(path).has_value()) ReportChangedInput(path);
 }
 
 void CheckInputs() {
@@ -118,9 +178,32 @@ void CheckInputs() {
   input_watch->inputs.ForEach([](std::string_view key, std::string_view stamp) {
     const std::string path(key);
     struct stat status = {};
-    if (IsWatched(path) && (stat(path.c_str(), &status) != 0 || StampOfInput(status) != stamp))
-      ReportChangedInput(path);
+    if (!IsWatched(path) || (stat(path.c_str(), &status) == 0 && StampOfInput(status) == stamp)) return;
+    if (ChangedInput().empty() && !HasFirstContent(path)) ReportChangedInput(path);
   });
+}
+
+std::string RewrittenInput(const timespec& since) {
+  if (input_watch == nullptr || !ChangedInput().empty()) return "";
+  // A file's time may lag by a tick of the kernel's timer.
+  constexpr int64_t kTick = 10'000'000;  // ns
+  const auto nanoseconds = [](const timespec& time) { return time.tv_sec * 1'000'000'000 + time.tv_nsec; };
+  std::string path;
+  input_watch->others.ForEach([&](std::string_view key, std::string_view value) {
+    if (!key.starts_with(kRewritePrefix)) return;
+    timespec time = {};
+    std::memcpy(&time, value.data(), sizeof time);
+    if (nanoseconds(time) + kTick > nanoseconds(since)) path = key.substr(key.find('/'));
+  });
+  return path;
+}
+
+bool MustRepeatRun(const timespec& start, int* repeats_left) {
+  const std::string path = RewrittenInput(start);
+  if (path.empty() || *repeats_left < 0) return false;
+  // The last repetition then ends with the error for a changed file.
+  if (--*repeats_left < 0) ReportChangedInput(path);
+  return true;
 }
 
 void NoteMinorInput(const std::string& path) {
@@ -161,6 +244,13 @@ std::optional<std::map<std::string, uint8_t>> FirstListingOf(const std::string& 
     listing.emplace(entry.substr(1), entry[0]);
   }
   return listing;
+}
+
+std::string FirstResultFor(const std::string& directory, absl::FunctionRef<std::string()> compute) {
+  if (!IsWatched(directory)) return compute();
+  const std::string key = Concat("result ", directory);
+  if (const std::optional<std::string_view> first = input_watch->others.Find(key)) return std::string(*first);
+  return std::string(input_watch->others.Insert(key, compute()));
 }
 
 FileOutline FirstOutlineOf(const std::string& path, FileOutline current) {

@@ -10,6 +10,8 @@
 #include <optional>
 #include <string>
 
+#include "absl/functional/function_ref.h"
+
 namespace gyre {
 
 // Starts the watch, or restarts it after a build. REQUIRES: no fork of this process runs.
@@ -38,10 +40,20 @@ class UnwatchedDirectory {
   const std::string path_;
 };
 
+// What must stay the same. With kContent, the file may be touched or written again with the same bytes.
+enum class InputIdentity : uint8_t { kStatus, kContent };
 // A run has read the file, so any change since the start of the watch ends the command.
-void NoteInput(const std::string& path, const struct stat& status);
-// Compares all those files with their first state.
+void NoteInput(const std::string& path, const struct stat& status, InputIdentity identity = InputIdentity::kContent);
+// A run has failed to open a file that an earlier run saw.
+void NoteMissingInput(const std::string& path);
+// Compares all those files with their first state. Waits for a file that is being written.
 void CheckInputs();
+// One that was written again after that real time, so that a run may have read a part of it; empty if there is none.
+// Call CheckInputs first.
+std::string RewrittenInput(const timespec& since);
+// Whether a run that began at `start` has such a file. If files keep changing, they count as changed in the end.
+inline constexpr int kMaxRepeatsForRewrites = 10;
+bool MustRepeatRun(const timespec& start, int* repeats_left);
 // A run has used a file whose change affects only the timing of a program, such as a cache.
 void NoteMinorInput(const std::string& path);
 // Call this if two runs of a seed differ. `since` is the real time at which the first run began.
@@ -52,6 +64,9 @@ std::string ChangedInput();
 
 // The names and types (DT_REG, ...) that the directory had at the first call. Returns nullopt if it is unchanged.
 std::optional<std::map<std::string, uint8_t>> FirstListingOf(const std::string& directory);
+
+// The result of the first call for that directory. Each directory can have one such result.
+std::string FirstResultFor(const std::string& directory, absl::FunctionRef<std::string()> compute);
 
 struct FileOutline {
   int64_t mode = 0;

@@ -159,10 +159,18 @@ class ProcessHost : public Host {
     return found->second.report;
   }
 
-  std::vector<std::pair<std::string, std::string>> Manifest() const override {
+  std::set<std::string> Opened() const {
     std::set<std::string> paths;
     for (const auto& [index, observed] : observed_) paths.insert(observed.opened.begin(), observed.opened.end());
-    return MakeManifest(paths, projects_);
+    return paths;
+  }
+
+  std::vector<std::pair<std::string, std::string>> Manifest() const override {
+    return MakeManifest(Opened(), projects_);
+  }
+
+  std::map<std::string, std::string> Listings(const std::string& project) const override {
+    return ListingsOf(Opened(), project);
   }
 
   absl::Status Freeze() override {

@@ -3,6 +3,7 @@
 // must make all calls.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -79,6 +80,8 @@ class Host {
   virtual std::string Stacks() = 0;
   // The files that the nodes read (manifest.h). Reads them again, to hash them.
   virtual std::vector<std::pair<std::string, std::string>> Manifest() const = 0;
+  // As ListingsOf in manifest.h.
+  virtual std::map<std::string, std::string> Listings(const std::string& /*project*/) const { return {}; }
 
   // Saves the started nodes in a snapshot and kills their processes (docs/internals/snapshots.md). The caller may then
   // fork, and each child may thaw its own copy. After an error the nodes are unchanged. The error is "unimplemented" if

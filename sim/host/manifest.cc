@@ -11,6 +11,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
+#include "sim/base/input_watch.h"
 #include "sim/base/project.h"
 #include "sim/host/files/mount_plan.h"
 
@@ -31,6 +32,7 @@ std::set<std::string> PathsOfManifest(const std::set<std::string>& opened, const
   std::set<std::string> paths = projects;
   for (const std::string& path : opened) {
     const auto holds_it = [&](const std::string& project) { return path.starts_with(project + "/"); };
+    if (path.ends_with('/')) continue;
     if (std::none_of(projects.begin(), projects.end(), holds_it)) {
       paths.insert(path);
     } else {
@@ -76,6 +78,29 @@ std::vector<std::pair<std::string, std::string>> MakeManifest(const std::set<std
     if (!hash->second.empty()) manifest.emplace_back(path, hash->second);
   }
   return manifest;
+}
+
+std::map<std::string, std::string> ListingsOf(const std::set<std::string>& opened, const std::string& project) {
+  constexpr size_t kMaxListings = 32;
+  std::vector<std::string> paths;
+  std::ranges::copy_if(opened, std::back_inserter(paths), [&](const std::string& path) {
+    return path.ends_with('/') && Project(project).Contains(path) && !Project(project).IsPackage(path);
+  });
+  std::ranges::stable_sort(paths, {}, [](const std::string& path) { return std::ranges::count(path, '/'); });
+  paths.resize(std::min(paths.size(), kMaxListings));
+  std::map<std::string, std::string> listings;
+  for (std::string& path : paths) {
+    path.pop_back();
+    std::vector<std::string> names;
+    if (const auto first = FirstListingOf(path)) {
+      for (const auto& [name, type] : *first) names.push_back(name);
+    } else {
+      names = ListDirectory(path).value_or(names);
+    }
+    std::erase_if(names, [](const std::string& name) { return name == "." || name == ".." || name == "__pycache__"; });
+    listings["." + path.substr(project.size())] = DigestOf(absl::StrJoin(names, "/")).Hex().substr(0, 8);
+  }
+  return listings;
 }
 
 }  // namespace gyre

@@ -147,6 +147,11 @@ class Edits(ProjectCase):
                 self.write("old.txt", "old\n")
                 self.assertRegex(self.sweep_during(edit, "grep -x old old.txt", status=254), r"gyre: \S*/old.txt changed")
 
+    def test_a_file_with_the_same_bytes_has_not_changed(self):
+        for edit in "touch old.txt", "echo old >old.txt", "cp old.txt new; rm old.txt; mv new old.txt":
+            with self.subTest(edit):
+                self.sweep_during(edit, "grep -x old old.txt", status=130)
+
     def test_prepare_may_change_files(self):
         self.gyre("run", "--seed", 1, "--prepare", "echo new >old.txt", "--", "grep", "new", "old.txt", status=0)
 

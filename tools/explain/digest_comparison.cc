@@ -68,6 +68,17 @@ std::vector<std::string> NewInputs(const RunRecord& recorded, const RunRecord& a
   return inputs;
 }
 
+std::vector<std::string> ChangedListings(const RunRecord& recorded, const RunRecord& again) {
+  std::vector<std::string> changed;
+  for (const auto& [path, hash] : recorded.listings) {
+    const auto now = again.listings.find(path);
+    if (now == again.listings.end() || now->second == hash) continue;
+    changed.push_back(Concat("the names in ", again.config.relocation.ToReal(again.config.project), path.substr(1),
+                             ", which a node listed"));
+  }
+  return changed;
+}
+
 std::string OtherMachine(const RunRecord& recorded, const RunRecord& again) {
   if (!recorded.origin.has_value() || !again.origin.has_value()) return "";
   const auto described = [](const RunOrigin& origin) {
@@ -109,6 +120,8 @@ DigestComparison CompareDigests(const RunRecord& recorded, const std::string& re
     // A changed program reads other files anyway.
     const bool is_same_command = again.program == recorded.program && !HaveOtherWords(recorded.config, again.config);
     if (digests.changed.empty() && is_same_command) digests.changed = NewInputs(recorded, again);
+    if (digests.changed.empty() && is_same_command && !comparison.digest_equal)
+      digests.changed = ChangedListings(recorded, again);
     const bool has_other_depth = recorded.project_depth > 0 && recorded.project_depth != ProjectDepthOf(again.config);
     if (digests.changed.empty() && is_same_command && !comparison.digest_equal && has_other_depth)
       digests.changed = {"the depth of the project's directory"};

@@ -313,6 +313,11 @@ void AddServices(const RunConfig& config, const Chooser& choose, std::vector<std
   for (const ServiceRow& service : Services()) nodes->push_back(service.make(options));
 }
 
+void ReportInputs(const Host& host, const RunConfig& config, PropertyRun& properties, RunResult* result) {
+  result->manifest = properties.WithFiles(host.Manifest());
+  result->listings = host.Listings(config.relocation.ToReal(config.project));
+}
+
 void Report(const RunHost& run_host, const RunConfig& config, RunResult* result) {
   run_host.Report(result);
   const Host& host = run_host.host();
@@ -471,7 +476,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   result.unmatched_overrides = decisions.Unmatched();
   script.Report(program, &result);
   Report(host, config, &result);
-  if (surroundings.needs_manifest) result.manifest = properties.WithFiles(host.host().Manifest());
+  if (surroundings.needs_manifest) ReportInputs(host.host(), config, properties, &result);
   ReportSetups(*setups, &result);
   return result;
 }
@@ -543,8 +548,16 @@ static absl::StatusOr<RunResult> RunInRoot(const RunConfig& config, const RunSur
 }
 
 absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& given) {
+  timespec start = {};
+  clock_gettime(CLOCK_REALTIME, &start);
   absl::StatusOr<RunResult> result = RunInRoot(config, given);
   CheckInputs();
+  // A snapshot would pass a partly written file on to later runs.
+  if (given.save_start != nullptr && !RewrittenInput(start).empty()) {
+    const bool always_ends_run = given.save_start->always_ends_run;
+    const SavedStart discarded = std::exchange(*given.save_start, {});
+    given.save_start->always_ends_run = always_ends_run;
+  }
   if (ChangedInput().empty()) return result;
   return absl::FailedPreconditionError(Concat(EscapeForTerminal(ChangedInput()), " changed while gyre ran."));
 }

@@ -60,6 +60,7 @@ struct RunResult {
   std::string call_digest;             // one string over all nodes
   // The regular files that the nodes opened read-only or mapped: path and XXH3, sorted.
   std::vector<std::pair<std::string, std::string>> manifest;
+  std::map<std::string, std::string> listings;  // as ListingsOf in sim/host/manifest.h
   std::vector<Decision> unmatched_overrides;
   // The ids of the operations in RunConfig::script that succeeded, ascending.
   std::vector<uint64_t> scripted_successes;

@@ -79,6 +79,7 @@ RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
   std::map<std::string, std::string> files(result.manifest.begin(), result.manifest.end());
   for (const std::string& path : config.input_files) files[path] = HashOfInput(path);
   record.manifest.assign(files.begin(), files.end());
+  record.listings = result.listings;
   return record;
 }
 
@@ -98,6 +99,7 @@ Json ToJson(const RunRecord& record) {
                               {"result", ToJson(record.result)},
                               {"nodes", std::move(nodes)},
                               {"manifest", std::move(manifest)}});
+  if (!record.listings.empty()) json.Set("listings", Json::Object(record.listings.begin(), record.listings.end()));
   if (!record.other_inputs.empty()) json.Set("other-inputs", record.other_inputs);
   if (record.project_depth > 0) json.Set("project-depth", record.project_depth);
   if (!record.pauses.empty()) json.Set("pauses", ToJson(record.pauses));
@@ -147,6 +149,10 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
   }
   if (!ReadNodes(json, &record.nodes) || !ReadManifest(json, &record.manifest)) {
     return Wrong("its nodes or its manifest are invalid");
+  }
+  if (const Json* listings = MemberOfKind(json, "listings", Json::Kind::kObject)) {
+    for (const auto& [path, hash] : listings->AsObject())
+      record.listings[path] = hash.is_string() ? hash.AsString() : "";
   }
   if (const Json* hash = MemberOfKind(json, "other-inputs", Json::Kind::kString))
     record.other_inputs = hash->AsString();

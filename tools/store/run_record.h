@@ -42,6 +42,7 @@ struct RunRecord {
   std::vector<std::pair<std::string, std::string>> manifest;  // path and XXH3, sorted by path
   std::vector<SavedPause> pauses;                             // the first ones at the user's lines
   std::optional<RunOrigin> origin;                               // a seed file has none
+  std::map<std::string, std::string> listings = {};              // as in RunResult
   // Only in a seed file (seed_inputs.h).
   std::string other_inputs = {};  // one hash for the environment, and for the files that `manifest` omits
   int64_t project_depth = 0;      // of the checkout in which a seed file was saved; 0: unknown

@@ -84,7 +84,8 @@ absl::StatusOr<Comparison> DoubleCheck(const RunConfig& config, const StoredRunO
   a.reports = &first.result.nodes;
   b.reports = &result->nodes;
   Comparison comparison = Compare(a, b);
-  if (!comparison.digest_equal || !comparison.calls_equal) CheckMinorInputs(start);
+  if ((!comparison.digest_equal || !comparison.calls_equal) && RewrittenInput(start).empty())
+    CheckMinorInputs(start);
   if (!ChangedInput().empty()) return absl::FailedPreconditionError("A file changed between the two runs.");
   return comparison;
 }
@@ -102,9 +103,7 @@ absl::Status WithKeptLogs(const absl::Status& error, const RunConfig& config, co
                                 Concat(error.message(), "\nAll logs: ", EscapeForTerminal(ShellWord(kept.string()))));
 }
 
-}  // namespace
-
-absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOptions& options) {
+absl::StatusOr<StoredRun> RunAndWriteOnce(const RunConfig& config, const StoredRunOptions& options) {
   RunSurroundings surroundings = options.surroundings;
   if (!surroundings.directory.empty()) surroundings.keep_calls = kMostRecordedCalls;
   if (options.doublecheck) surroundings.keep_calls = kMostComparedCalls;
@@ -160,6 +159,28 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
     run.files.Update(WriteStories(directory));
   }
   return run;
+}
+
+void RemoveRunFiles(const std::string& directory) {
+  for (const std::string& name : ListDirectory(directory).value_or(std::vector<std::string>())) {
+    if (!name.starts_with('.')) RemoveTree(Concat(directory, "/", name));  // an OwnedDirectory hides its lock there
+  }
+}
+
+}  // namespace
+
+absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOptions& options) {
+  StoredRunOptions next = options;
+  // A recorder cannot forget the first run.
+  for (int repeats_left = options.surroundings.recorded ? 0 : kMaxRepeatsForRewrites;;) {
+    timespec start = {};
+    clock_gettime(CLOCK_REALTIME, &start);
+    absl::StatusOr<StoredRun> run = RunAndWriteOnce(config, next);
+    if (!MustRepeatRun(start, &repeats_left)) return run;
+    RemoveRunFiles(next.surroundings.directory);
+    RemoveRunFiles(next.second_directory);
+    next.surroundings.saved_start = nullptr;
+  }
 }
 
 absl::StatusOr<StoredRun> RunAndStore(const RunConfig& config, const StoreRequest& request, StoredRunOptions options) {

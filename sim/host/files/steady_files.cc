@@ -61,6 +61,15 @@ bool IsEditedOutside(const NodeState& node, int file, const struct stat& status)
   return time == FromTimespec(outside.st_mtim) || time != FromTimespec(again.st_mtim);
 }
 
+// A rename or chmod outside changes only the ctime, so the modification time may be from before the run.
+bool IsMovedOutside(const NodeState& node, int file, const struct stat& status) {
+  struct stat outside = {};
+  return !HasUpperInode(status.st_ino) && !S_ISDIR(status.st_mode) &&
+         lstat(node.MachinePathOf(PathOfDescriptor(file)).c_str(), &outside) == 0 &&
+         FromTimespec(outside.st_ctim) == FromTimespec(status.st_ctim) &&
+         FromTimespec(outside.st_mtim) == FromTimespec(status.st_mtim);
+}
+
 }  // namespace
 
 bool HasUpperInode(uint64_t inode) { return inode < kFirstLowerInode; }
@@ -74,18 +83,21 @@ void NoteOpened(NodeState& node, const std::string& path) {
   node.opened.insert(file);
   // Without private mounts, the node itself can change the machine's files.
   if (!node.private_files) return;
-  IsInCache(node, file) || IsIndex(file) ? NoteMinorInput(file) : NoteInput(file, status);
+  if (IsInCache(node, file) || IsIndex(file)) return NoteMinorInput(file);
+  // A node sees the real times of the system's files.
+  const bool is_system = IsInSystemDirectory(file) && !node.owns_system_path;
+  NoteInput(file, status, is_system ? InputIdentity::kStatus : InputIdentity::kContent);
 }
 
 void NoteMissing(const NodeState& node, const std::string& path) {
-  if (const std::string file = node.MachinePathOf(path); OutlineOfRemoved(file).has_value()) ReportChangedInput(file);
+  if (const std::string file = node.MachinePathOf(path); OutlineOfRemoved(file).has_value()) NoteMissingInput(file);
 }
 
 void FindLayer(NodeState& node, int file, const struct stat& status) {
   if (!IsLayered(node, status.st_dev)) return;
   PrivateFile& known = FileOf(node, status);
-  known.is_machines =
-      IsUntouched(node, status) || (IsReal(node, FromTimespec(status.st_mtim)) && IsEditedOutside(node, file, status));
+  const auto is_changed_outside = IsReal(node, FromTimespec(status.st_mtim)) ? IsEditedOutside : IsMovedOutside;
+  known.is_machines = IsUntouched(node, status) || is_changed_outside(node, file, status);
   if (!known.is_machines || known.first_size.has_value() || !node.project_devices.contains(status.st_dev)) return;
   const std::string path = node.MachinePathOf(PathOfDescriptor(file));
   if (!IsInCache(node, path)) known.first_size = FirstOutlineOf(path, {status.st_mode, status.st_size}).size;
@@ -96,6 +108,7 @@ void RestoreListing(NodeState& node, int directory, const struct stat& status, s
   const std::string path = node.MachinePathOf(PathOfDescriptor(directory));
   // The directory has its real modification time, which Python compares before each import.
   if (!node.project_devices.contains(status.st_dev)) NoteMinorInput(path);
+  if (node.project_devices.contains(status.st_dev) && !path.empty()) node.opened.insert(path + "/");
   std::optional<std::map<std::string, uint8_t>> missing = FirstListingOf(path);
   if (!missing.has_value()) return;
   std::erase_if(*entries, [&](const DirectoryEntry& entry) {

@@ -443,7 +443,7 @@ struct NodeReports {
   bool log_limit_reported = false;
   std::optional<NodeDeath> death;
   std::optional<std::string> stuck;
-  std::set<std::string> opened;  // the machine's files, by absolute paths, for the manifest
+  std::set<std::string> opened;  // for the manifest: absolute paths on the machine; a listed directory ends with "/"
 };
 
 struct NodeParts : NodeIdentity, NodeFiles, NodeThreads, NodeTimers, NodeSockets, NodeStreams, NodeReports {};

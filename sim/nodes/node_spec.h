@@ -26,6 +26,9 @@ struct Program {
   bool operator==(const Program& other) const = default;
 };
 
+// The default of NodeLimits::file_bytes for a node that can change the files of an image or of the project.
+inline constexpr uint64_t kLargeFileBytes = uint64_t{4} << 30;
+
 struct NodeLimits {
   uint32_t cpus = 2;                  // CPUs that the node sees (sim/host/tracee/processors.h)
   uint32_t max_threads = 1024;        // threads and processes

@@ -67,6 +67,25 @@ class View(ProjectCase):
         self.assertIn("No space left", self.serve("./server 'sleep 2; cp server copy'", faults=[{**fault, "kind": "full"}]))
         self.assertEqual(self.read("old.txt"), "old\n")
 
+    def test_a_renamed_directory_survives_a_kill_and_a_snapshot(self):
+        os.mkdir(self.path("archive"))
+        self.write("archive/new.txt", "moved")
+        self.write("script", "inode=$(stat -c %i archive); mv archive data; test $(stat -c %i data) = $inode || exit")
+        kill = {"at": "1s", "f": "kill", "for": "1s"}
+        for options in ["--doublecheck"], ["--seeds-per-start", 2]:
+            self.assertEqual(self.found(". ./script", *options, faults=[kill]), ["old", "old moved"])
+
+    def test_each_listed_difference_has_a_hint(self):
+        os.mkdir(self.path("lib"))
+        os.link(self.path("server"), self.path("other-name"))
+        for code, hint in [("open('server', 'a'); 1 / 0", "the other names keep the old content"),
+                           ("os.link('old.txt', '/tmp/new')", "Keep both files in the project"),
+                           ("os.open('lib', 0); os.rename('lib', 'new')", "Close it first"),
+                           ("os.link('old.txt', 'new'); 1 / 0", "may not share locks")]:
+            with self.subTest(code):
+                done = self.gyre("run", "--seed", 1, "--", "/usr/bin/python3", "-c", f"import os; {code}", status=1)
+                self.assertIn(hint, " ".join((done.out + done.err).split()))
+
     def test_a_setup_adds_and_removes_files(self):
         self.assertEqual(self.found("", "--setup", f"app={WRITES}"), ["changed new"])
         os.mkdir(self.path("data"))
@@ -166,6 +185,27 @@ class Replays(ProjectCase):
         for place in "store/latest", "seeds/a.json":
             self.assertIn("the test in gyre.toml", self.gyre("replay", place, "--nearby", 1, status=0).out)
             self.gyre("replay", place, "--as-recorded", status=1)
+
+    def test_a_replay_names_a_listed_directory_that_has_changed(self):
+        self.gyre("run", "--seed", 1, "--", "sh", "-c", "for name in *; do sleep 1; done; false", status=1)
+        os.mkdir(self.path("unrelated"))
+        done = self.gyre("replay", status=1)
+        self.assertIn("the names in SCRATCH,", " ".join((done.out + done.err).split()))
+
+    def test_a_native_start_of_python_does_not_change_a_run(self):
+        os.mkdir(self.path("package"))
+        self.write("package/__init__.py", "")
+        script = ["/usr/bin/python3", "-c", "import os, package; print(os.listdir('package'), os.stat('package'))"]
+
+        def call_digests():
+            self.gyre("run", "--seed", 1, "--date", "2030-01-01", "--", *script, status=0)
+            return [node["call_digest"] for node in json.loads(self.read("store/latest/run.json"))["nodes"]]
+
+        os.mkdir(self.path("store"))
+        before = call_digests()
+        subprocess.run(script, cwd=self.scratch, check=True, capture_output=True, env={})
+        self.assertTrue(os.listdir(self.path("package/__pycache__")))
+        self.assertEqual(call_digests(), before)
 
     def test_only_a_changed_program_gets_a_new_date(self):
         check = ["--", "sh", "-c", "cat old.txt; test $(date +%Y) -gt 2020"]

@@ -186,6 +186,10 @@ std::string HintForCommand(const RunConfig& config, const RunResult& result) {
     return Concat("Hint: the command tried to reach ", EscapeForTerminal(finding.facts.Find("address")->AsString()),
                   ", but the simulation has no other hosts. ", kAdvice);
   }
+  for (const RunFinding& finding : result.simulation.findings) {
+    if (finding.kind != "project-view") continue;
+    return Concat("Hint: the command ", EscapeForTerminal(DeedInWords(finding)), ".\n");
+  }
   const Json* printed = result.anomalies.empty() ? nullptr : result.anomalies[0].witness.Find("printed");
   const auto is_printed = [&](std::string_view words) { return printed->AsString().find(words) != std::string::npos; };
   if (printed == nullptr) return "";

@@ -27,7 +27,6 @@ namespace {
 
 // The timeout if nothing suggests that setup-complete will be reported. It is short because every run waits for it.
 constexpr Duration kShortSetup = Seconds(10);
-constexpr uint64_t kFileBytes = uint64_t{4} << 30;  // databases need more disk space than a node
 
 bool IsGiven(const std::vector<std::string>& given, std::string_view name) {
   return std::find(given.begin(), given.end(), name) != given.end();
@@ -106,7 +105,7 @@ std::string WholePath(const std::string& file) {
 
 void SetDefaultsOfContainers(const std::vector<std::string>& given, RunConfig* run) {
   if (!IsGiven(given, "workload")) run->workload = kCommandsWorkload;
-  if (!IsGiven(given, "max-files")) run->limits.file_bytes = kFileBytes;
+  if (!IsGiven(given, "max-files")) run->limits.file_bytes = kLargeFileBytes;
 }
 
 absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {

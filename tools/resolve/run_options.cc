@@ -19,7 +19,6 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "sim/base/mounts.h"
 #include "sim/base/text_file.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
@@ -226,10 +225,8 @@ absl::Status FindPrograms(RunConfig* run, std::vector<std::string>* notes) {
   }
   const char* const option = HasNode(*run, &NodeTraits::listens) ? "--serve" : "--bin";
   if (absl::Status status = FindProgram(option, *run, &run->program, notes); !status.ok()) return status;
-  if (!run->directory.empty() && (!CanBeProject(run->directory) || HasMountBelow(run->directory))) {
-    notes->emplace_back(
-        "--files .: this directory is shared or contains a mount, so nodes may get only read-only links.");
-  }
+  if (!run->directory.empty() && !CanBeProject(run->directory))
+    notes->emplace_back("--files .: this directory is shared, so nodes may get only read-only links.");
   for (NodeConfig& node : run->nodes) {
     if (node.traits.is_server && node.program == Program(run->program)) node.program.reset();
   }
@@ -349,6 +346,8 @@ void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& give
     if (!is_given("latency")) run->network.latency = Milliseconds(asked.has_trials ? 1 : 10);
     if (!is_given("latency-dist")) run->network.distribution = LatencyDistribution::kExponential;
   }
+  // The first write to a file of the project copies all of it.
+  if (!is_given("max-files") && !asked.directory.empty()) run->limits.file_bytes = kLargeFileBytes;
   if (!is_given("init-timeout")) run->init_timeout = DefaultInitTimeout(asked);
 }
 

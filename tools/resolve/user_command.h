@@ -34,7 +34,7 @@ struct UserCommandOptions {
                                          .form = ListForm::kRepeated});
   Duration late =
       Option(&late, kUsualLate, {.name = "late", .takes = "MS", .help = "Total delay that pauses can add to one wait"});
-  uint64_t max_files = Option(&max_files, uint64_t{4} << 30,
+  uint64_t max_files = Option(&max_files, kLargeFileBytes,
                               {.name = "max-files",
                                .takes = "MIB",
                                .help = "Memory for files that the command writes",

@@ -25,6 +25,7 @@
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/disk/disk.h"
 #include "sim/host/disk/power_failure.h"
+#include "sim/host/files/file_status.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/reserved_room.h"
@@ -467,7 +468,7 @@ std::optional<Outcome> BeforeRead(Call& call, int fd) {
   const bool on_disk = fstat(file.get(), &status) == 0 && S_ISREG(status.st_mode) && status.st_size > 0 &&
                        call.node.IsDisk(status.st_dev);
   const bool is_source = on_disk && status.st_dev == call.node.view_device &&
-                         (IsUntouched(call.node, status) || !IsOnDisk(call, file.get(), status));
+                         (IsFromBefore(call.node, status) || !IsOnDisk(call, file.get(), status));
   if (!on_disk || is_source || !call.node.disk->Strikes(DiskFault::kReadError)) return std::nullopt;
   Report(call, "EIO", file.get());
   return Return(-EIO);

@@ -203,7 +203,13 @@ Outcome OpenFile(Call& call, Opening& opening, const struct stat& status) {
   if (device && (opening.flags & O_PATH) == 0) PrepareTerminalOpen(call, status);
   if (valid) NoteInManifest(call, opening, status);
   if (!valid && (opening.flags & O_CREAT) == 0) NoteMissing(call.node, opening.opened.name);
-  if (valid && (opening.flags & O_ACCMODE) != O_RDONLY) ApplyOwner(call.node, opening.opened.file.get(), status);
+  if (valid && (opening.flags & O_ACCMODE) != O_RDONLY) {
+    if (S_ISREG(status.st_mode) && status.st_nlink > 1 && call.node.project_devices.contains(status.st_dev) &&
+        IsUntouched(call.node, status)) {
+      call.node.Find("project-view", "write-to-hard-link", {{"path", opening.opened.name}});
+    }
+    ApplyOwner(call.node, opening.opened.file.get(), status);
+  }
   if (const auto fault = BeforeOpen(call, opening.directory, opening.path, opening.opened.file, opening.flags)) {
     return *fault;
   }

@@ -13,6 +13,7 @@
 
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/call_table.h"
+#include "sim/host/calls/renames.h"
 #include "sim/host/calls/stat.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/files/paths.h"
@@ -122,6 +123,7 @@ Outcome ApplyOtherRule(Call& call) {
 }
 
 Outcome OnChange(Call& call) {
+  if (const std::optional<Outcome> moved = PrepareRename(call)) return *moved;
   const Outcome outcome = ApplyOtherRule(call);
   if (outcome.kind != Outcome::Kind::kPass && outcome.kind != Outcome::Kind::kPassToExit) return outcome;
   WatchOperands(call);

@@ -20,14 +20,6 @@ bool IsUnpacked(const NodeState& node, uint64_t device) {
          (node.spec->container.has_value() && node.private_devices.contains(device));
 }
 
-// Whether the file has had this modification time since before the run. A copy-up keeps the time, but not the ctime.
-bool IsFromBefore(const NodeState& node, const struct stat& status) {
-  const FileClock& clock = *node.file_clock;
-  const int64_t time = FromTimespec(status.st_mtim);
-  if (clock.project_time == kNever || !node.private_devices.contains(status.st_dev)) return false;
-  return IsUntouched(node, status) || (time < clock.real_start && !clock.virtual_times.contains(time));
-}
-
 void SealTimes(NodeState& node, const Process& process, const FileStatus& real, FileStatus* sealed) {
   const struct stat& status = real.fields;
   const FileTimes known = TimesOfFile(node, status);
@@ -60,6 +52,13 @@ void SealProcFile(const NodeState& node, const std::string& name, FileStatus* se
 }
 
 }  // namespace
+
+bool IsFromBefore(const NodeState& node, const struct stat& status) {
+  const FileClock& clock = *node.file_clock;
+  const int64_t time = FromTimespec(status.st_mtim);
+  if (clock.project_time == kNever || !node.private_devices.contains(status.st_dev)) return false;
+  return IsUntouched(node, status) || (time < clock.real_start && !clock.virtual_times.contains(time));
+}
 
 std::optional<FileStatus> SealedStatus(NodeState& node, const Process& process, const std::string& proc_name,
                                        const FileStatus& status) {

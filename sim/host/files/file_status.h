@@ -20,4 +20,7 @@ struct FileStatus {
 std::optional<FileStatus> SealedStatus(NodeState& node, const Process& process, const std::string& proc_name,
                                        const FileStatus& status);
 
+// Whether the file has had this modification time since before the run. A copy-up keeps the time, but not the ctime.
+bool IsFromBefore(const NodeState& node, const struct stat& status);
+
 }  // namespace gyre

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <climits>
 #include <set>
 
 #include "sim/base/concat.h"
@@ -47,16 +48,22 @@ void CopyForeignFiles(const std::vector<ForeignFile>& files, int lower, const ch
       mkdirat(target.get(), path.c_str(), S_IRWXU);
       continue;
     }
+    if (std::array<char, PATH_MAX> link = {}; S_ISLNK(status.st_mode)) {
+      if (readlinkat(lower, path.c_str(), link.data(), link.size() - 1) > 0)
+        (void)!symlinkat(link.data(), target.get(), path.c_str());
+      continue;
+    }
     const ScopedFd from(openat(lower, path.c_str(), O_RDONLY | O_CLOEXEC));
     const ScopedFd to(openat(target.get(), path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, S_IRWXU));
     // A partial copy would hide the real file.
-    const auto size = static_cast<size_t>(status.st_size);
-    if (sendfile(to.get(), from.get(), nullptr, size + 1) != status.st_size) unlinkat(target.get(), path.c_str(), 0);
+    ssize_t sent = 1;
+    while (sent > 0) sent = sendfile(to.get(), from.get(), nullptr, 1 << 30);
+    if (sent < 0) unlinkat(target.get(), path.c_str(), 0);
   }
   for (const auto& [path, status] : files) {
     const std::array<timespec, 2> times = {status.st_atim, status.st_mtim};
-    fchmodat(target.get(), path.c_str(), status.st_mode & ACCESSPERMS, 0);
-    utimensat(target.get(), path.c_str(), times.data(), 0);
+    if (!S_ISLNK(status.st_mode)) fchmodat(target.get(), path.c_str(), status.st_mode & ACCESSPERMS, 0);
+    utimensat(target.get(), path.c_str(), times.data(), AT_SYMLINK_NOFOLLOW);
   }
 }
 

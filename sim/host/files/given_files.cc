@@ -16,6 +16,7 @@
 #include "sim/base/file.h"
 #include "sim/base/owned_directory.h"
 #include "sim/base/scoped_fd.h"
+#include "sim/host/files/project_scan.h"
 #include "sim/host/files/steady_files.h"
 
 namespace gyre {
@@ -35,6 +36,7 @@ int CopyTree(NodeState& node, const std::string& from, const std::string& to) {
   if (!names.ok()) return EACCES;
   std::sort(names->begin(), names->end());
   for (const std::string& name : *names) {
+    if (name == kPythonCacheName) continue;
     if (const int error = CopyTree(node, Concat(from, "/", name), Concat(to, "/", name)); error != 0) return error;
   }
   return 0;

@@ -1,6 +1,7 @@
 #include "sim/host/files/mount_plan.h"
 
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
@@ -17,6 +18,8 @@
 #include "sim/base/file.h"
 #include "sim/base/mounts.h"
 #include "sim/base/project.h"
+#include "sim/host/files/project_scan.h"
+#include "sim/host/files/split_directory.h"
 #include "sim/host/tracee/host_config.h"
 
 namespace gyre {
@@ -87,13 +90,30 @@ class MountPlanner {
     for (MountThrough& each : plan_.through) {
       if (IsAtOrBelow(real, each.path) && (mount == nullptr || each.path > mount->path)) mount = &each;
     }
-    const bool fits = mount != nullptr && mount->is_project &&
-                      (mount->path == real || (foreign_files.empty() && OwnsAllBetween(mount->path, real)));
-    if (!fits && !Cover(path, MountThrough::How::kCopyOnWrite)) return nullptr;
+    const bool fits =
+        mount != nullptr && mount->is_project &&
+        (mount->path == real || mount->is_copy || (foreign_files.empty() && OwnsAllBetween(mount->path, real)));
+    if (!fits && !Cover(path, MountThrough::How::kCopyOnWrite) && !CoverInParts(path)) return nullptr;
     if (!fits) mount = &plan_.through.back();
     mount->is_project = true;
-    if (!foreign_files.empty()) mount->foreign_files = std::move(foreign_files);
+    if (!foreign_files.empty() && !mount->is_copy) mount->foreign_files = std::move(foreign_files);
     return mount;
+  }
+
+  // Hides the bytecode caches of the project, and shows the files that it links to.
+  void PrepareProject() {
+    std::vector<std::string> links;
+    for (MountThrough& mount : plan_.through) {
+      if (!mount.is_project) continue;
+      ProjectScan scan = ScanProject(mount.path);
+      if (!mount.is_copy) mount.python_directories = std::move(scan.python_directories);
+      for (const std::string& link : scan.links) links.push_back(mount.path + link.substr(1));
+    }
+    const size_t before = plan_.through.size();
+    constexpr size_t kMaxLinkedMounts = 32;  // each start of a node pays for them
+    for (const std::string& link : links) {
+      if (plan_.through.size() < before + kMaxLinkedMounts) CoverTarget(link);
+    }
   }
 
   void CoverProgram(const std::string& bin, const Project& project) {
@@ -124,9 +144,7 @@ class MountPlanner {
     const std::string real = fs::canonical(path, error).string();
     if (error || real == "/" || !fs::is_directory(real, error) || HasMountBelow(real)) return false;
     ShowPath(path, false);
-    const auto is_this = [&](const MountThrough& through) { return through.path == real; };
-    const bool was_shown = std::erase_if(plan_.through, is_this) > 0;
-    plan_.through.push_back({real, how, "", was_shown});
+    Replace(real, how);
     return true;
   }
 
@@ -164,6 +182,44 @@ class MountPlanner {
   }
 
  private:
+  void Replace(const std::string& path, MountThrough::How how) {
+    const auto is_this = [&](const MountThrough& through) { return through.path == path; };
+    const bool was_shown = std::erase_if(plan_.through, is_this) > 0;
+    plan_.through.push_back({path, how, "", was_shown});
+  }
+
+  // As Cover, for a directory with a mount below it.
+  bool CoverInParts(const std::string& path) {
+    const std::string real = RealPathOf(path);
+    if (!CanBeProject(real) || !IsDirectory(real)) return false;
+    ShowPath(path, false);
+    SplitDirectory split = SplitAtMounts(real);
+    for (const std::string& file : split.read_only) Replace(file, MountThrough::How::kReadOnlyFile);
+    for (const std::string& directory : split.overlaid) {
+      Replace(directory, MountThrough::How::kCopyOnWrite);
+      plan_.through.back().is_project = true;
+    }
+    Replace(real, MountThrough::How::kCopyOnWrite);
+    plan_.through.back().is_copy = true;
+    plan_.through.back().foreign_files = std::move(split.copied);
+    return true;
+  }
+
+  // Lets a node change the data that a link of the project leads to. A link to a program needs no overlay.
+  void CoverTarget(const fs::path& link) {
+    const std::string real = RealPathOf(link);
+    const auto has_it = [&](const MountThrough& mount) { return mount.is_project && IsAtOrBelow(real, mount.path); };
+    struct stat status;
+    if (stat(real.c_str(), &status) != 0 || std::ranges::any_of(plan_.through, has_it)) return;
+    std::error_code ignored;
+    ShowPath(link.parent_path() / fs::read_symlink(link, ignored), true);
+    const bool is_data = S_ISDIR(status.st_mode) || (S_ISREG(status.st_mode) && (status.st_mode & S_IXUSR) == 0);
+    const std::string directory = S_ISDIR(status.st_mode) ? real : fs::path(real).parent_path().string();
+    if (!is_data || access(real.c_str(), W_OK) != 0 || !CanBeProject(directory)) return;
+    if (Project().IsSystem(directory) || !Cover(directory, MountThrough::How::kCopyOnWrite)) return;
+    plan_.through.back().is_project = S_ISDIR(status.st_mode);
+  }
+
   void ShowEntry(const std::string& path, bool is_argument) {
     for (const PrivateDirectory& directory : plan_.private_directories) {
       if (!IsBelow(path, directory.path)) continue;
@@ -182,6 +238,8 @@ class MountPlanner {
     if (IsShown(entry)) return;
     MountThrough through{entry, MountThrough::How::kReadOnlyFile, "", true};
     if (S_ISDIR(status.st_mode)) through.how = how;
+    if (through.how == MountThrough::How::kCopyOnWrite && HasMountBelow(entry))
+      through.how = MountThrough::How::kReadOnlyDirectory;
     if (S_ISLNK(status.st_mode)) {
       std::error_code error;
       through.how = MountThrough::How::kSymlink;
@@ -275,6 +333,7 @@ const MountPlan& PlanMounts(const Program& program, bool network, const std::opt
   } else if (!Project(start).Contains(RealPathOf(bin)) || !CanBeProject(start)) {
     planner.CoverProgram(bin, project);
   }
+  planner.PrepareProject();
   for (const std::string& path : hidden) planner.Cover(relocation.ToReal(path), MountThrough::How::kEmpty);
   planner.ShowPackages();
   return plan->second = planner.Finish();

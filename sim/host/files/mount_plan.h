@@ -54,6 +54,8 @@ struct MountThrough {
   std::vector<ForeignFile> foreign_files = {};
   bool is_project = false;  // its files have virtual times (project_files.h)
   std::string layer = {};   // names its directories on the volume, also after an upgrade
+  bool is_copy = false;     // it has an empty lower layer, and only `foreign_files` (split_directory.h)
+  std::vector<std::string> python_directories = {};  // project_scan.h
 };
 
 // The layer of ProjectView::directory. Its overlay is mounted on the volume, with this name, so it outlives a restart.

@@ -16,6 +16,7 @@
 #include "sim/base/project.h"
 #include "sim/base/time.h"
 #include "sim/host/files/given_files.h"
+#include "sim/host/files/project_scan.h"
 #include "sim/host/tracee/copy_paths.h"
 #include "sim/host/tracee/host_config.h"
 
@@ -23,9 +24,6 @@ namespace gyre {
 namespace {
 
 namespace fs = std::filesystem;
-
-// The beginning of the .gitignore in a store (tools/store/store.cc). A store grows with each run.
-constexpr std::string_view kStoreMark = "# Runs stored by gyre.";
 
 struct PlannedFile {
   std::string path;  // in the project, as in "/a/b"
@@ -60,7 +58,7 @@ class CopyPlanner {
     for (const std::string& name : NamesIn(project_.root() + directory)) {
       PlannedFile file = {Concat(directory, "/", name), {}};
       const std::string real = project_.root() + file.path;
-      if (!fits() || lstat(real.c_str(), &file.status) != 0) continue;
+      if (!fits() || name == kPythonCacheName || lstat(real.c_str(), &file.status) != 0) continue;
       const mode_t mode = file.status.st_mode;
       if (!S_ISREG(mode) && !S_ISDIR(mode) && !S_ISLNK(mode)) continue;
       const bool is_needed = IsAtOrBelow(start_, real);
@@ -83,8 +81,7 @@ class CopyPlanner {
   // Node.js packages are shared one by one, because those of a workspace are links to the user's own files.
   bool IsShared(const std::string& directory, const std::string& name) const {
     if (name == "node_modules" || name.starts_with('@')) return false;
-    return name == ".git" || project_.IsDependency(directory) ||
-           ReadFile(directory + "/.gitignore").value_or("").starts_with(kStoreMark);
+    return name == ".git" || project_.IsDependency(directory) || IsStore(directory);
   }
 
   // A link into the project leads into the copy. Any other link keeps its meaning.

@@ -14,6 +14,7 @@
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/project_scan.h"
 
 namespace gyre {
 namespace {
@@ -115,6 +116,7 @@ void RestoreListing(NodeState& node, int directory, const struct stat& status, s
     const bool is_nodes = IsLayered(node, status.st_dev) && HasUpperInode(entry.inode);
     return missing->erase(entry.rest.c_str() + kNameOffset) == 0 && !is_nodes;
   });
+  missing->erase(kPythonCacheName);
   for (const auto& [name, type] : *missing) {
     const std::string file = Concat(path, "/", name);
     // The node itself has removed a file that the machine has had all the time.

@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "sim/base/open_in_root.h"
+#include "sim/host/files/project_scan.h"
 #include "sim/host/start/mount_owner.h"
 #include "sim/host/start/mounts.h"
 #include "sim/host/start/shared_volumes.h"
@@ -97,6 +98,7 @@ void MountContent(const ImagePlan::Content& content, int root, const char* targe
   }
   if (mkdir(content.upper.c_str(), 0755) != 0 || mkdir(content.work.c_str(), 0755) != 0) Refuse(SetupStep::kImageMount);
   const int original = open(content.lower.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC);
+  HidePythonCaches(content.python_directories, original, content.upper.c_str());
   CopyAttributes(original, content.upper.c_str());
   close(original);
   MountAt(root, target, "overlay", MS_NOATIME, content.options.c_str(), SetupStep::kImageMount);

@@ -11,6 +11,7 @@
 #include "sim/base/check.h"
 #include "sim/base/file.h"
 #include "sim/host/files/cgroup_files.h"
+#include "sim/host/files/project_scan.h"
 #include "sim/host/start/container_init.h"
 
 namespace gyre {
@@ -91,6 +92,7 @@ class Planner {
   ImagePlan::Content HostFiles(const std::string& path, std::optional<FileOwner> owner, bool is_writable) {
     ImagePlan::Content content =
         IsDirectory(path) ? Overlay(path) : ImagePlan::Content{.form = Form::kCopy, .lower = path};
+    if (content.form == Form::kOverlay) content.python_directories = ScanProject(path).python_directories;
     content.owner = owner;
     content.is_writable = is_writable;
     return content;

@@ -8,6 +8,7 @@
 
 #include <cerrno>
 
+#include "sim/host/files/project_scan.h"
 #include "sim/host/start/container_init.h"
 #include "sim/host/start/mounts.h"
 #include "sim/host/start/moved_directories.h"
@@ -16,17 +17,24 @@
 namespace gyre {
 namespace {
 
+constexpr char kEmptyLayer[] = "/proc/empty";  // in kHiddenDirectory
+
 bool MakeDirectory(const StubPlan& plan, const char* path, mode_t mode) {
   return mkdir(path, mode) == 0 || (errno == EEXIST && plan.has_volume);
 }
 
 bool MountOverlay(const StubPlan& plan, size_t entry, int original, const char* path) {
+  const MountThrough& through = plan.mounts.through[entry];
   const char* const upper = plan.upper_directories[entry].c_str();
   if (mkdir(upper, 0755) == 0) {
-    CopyForeignFiles(plan.mounts.through[entry].foreign_files, original, upper);
+    CopyForeignFiles(through.foreign_files, original, upper);
+    HidePythonCaches(through.python_directories, original, upper);
     CopyAttributes(original, upper);
   }
-  return MakeDirectory(plan, plan.work_directories[entry].c_str(), 0755) && fchdir(original) == 0 &&
+  // The working directory is the lower layer.
+  if (through.is_copy) mkdir(kEmptyLayer, 0755);
+  return MakeDirectory(plan, plan.work_directories[entry].c_str(), 0755) &&
+         (through.is_copy ? chdir(kEmptyLayer) : fchdir(original)) == 0 &&
          mount("overlay", path, "overlay", MS_NOATIME, plan.overlay_options[entry].c_str()) == 0;
 }
 

@@ -38,7 +38,8 @@ struct ImagePlan {
     mode_t mode = 0;                      // kText
     std::optional<FileOwner> owner = {};  // none: files keep their owners
     bool is_writable = false;
-    bool no_exec = false;  // kMemory
+    bool no_exec = false;                              // kMemory
+    std::vector<std::string> python_directories = {};  // kOverlay (files/project_scan.h)
   };
   // A volume that other mounts show too. Its file descriptor is kFirstFree plus its index, if it has been made.
   struct Volume {

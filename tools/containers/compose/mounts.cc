@@ -7,6 +7,8 @@
 
 #include "absl/strings/str_replace.h"
 #include "sim/base/file.h"
+#include "sim/base/mounts.h"
+#include "sim/base/project.h"
 #include "tools/base/console.h"
 
 namespace gyre::compose {
@@ -88,6 +90,11 @@ std::optional<Mount> VolumeMount(const ServiceVolume& volume, const ComposeFile&
     const std::filesystem::path real = std::filesystem::canonical(mount.source, error);
     if (error) ReplaceMissing(volume, file.directory, &mount, remarks);
     if (!error) mount.source = real.string();
+    if (!error && IsAtOrBelow(mount.source, file.directory) && HasMountBelow(mount.source)) {
+      remarks->Note(volume.place, Concat(EscapeForTerminal(mount.source),
+                                         " has a mount inside, which a container cannot see, and which prevents its "
+                                         "start without root; mount the subdirectories instead."));
+    }
   }
   return mount;
 }

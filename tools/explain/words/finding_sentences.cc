@@ -303,6 +303,18 @@ constexpr Sentence kSentences[] = {
     {"read-only-project", Lead::kNode,
      "could not change {path}: without namespaces, your real files are read-only. Add --files . to give each node a "
      "copy"},
+    {"link-across-views", Lead::kName,
+     "got EXDEV for a hard link or an exchange of {path} and {target}: the private view of the project is a separate "
+     "file system. Keep both files in the project"},
+    {"link-to-real-file", Lead::kName,
+     "made a hard link to a file of the project. In the private view, the two names may not share locks or a later "
+     "chmod"},
+    {"write-to-hard-link", Lead::kName,
+     "wrote to {path}, which has several hard links. In the private view of the project, the other names keep the old "
+     "content. Use a symbolic link"},
+    {"rename-in-use", Lead::kName,
+     "renamed {path} while it was in use or had a hard link, which can fail with EXDEV in the private view of the "
+     "project. Close it first"},
     {"real-file-times", Lead::kNode, "read file timestamps that gyre could not virtualize: {error}"},
     {"refused-call", Lead::kNode, "called {call} and got EPERM: this system call would escape the node's sandbox"},
     {"revealing-file", Lead::kNode, "opened {path}, which exposes the state of the host machine"},

@@ -39,13 +39,16 @@ std::string FreeName(const RunConfig& run) {
   return name;
 }
 
-absl::StatusOr<NodeCommand> ParseClient(const std::string& typed, const RunConfig& run) {
+absl::StatusOr<NodeCommand> ParseClient(const std::string& typed, const RunConfig& run, OtherWords* words) {
   const std::string text = NamesANode(typed, run) ? typed : Concat(FreeName(run), "=", typed);
-  const std::string line = text.substr(text.find('=') + 1);
-  absl::StatusOr<NodeCommand> command = ParseNodeCommand("--client", text);
-  if (!command.ok() || !ShellScriptOf(line, {}).has_value()) return command;
+  const std::string names = text.substr(0, text.find('='));
+  const ShellReading reading = ReadShellLine(text.substr(names.size() + 1), {});
+  absl::StatusOr<NodeCommand> command = ParseNodeCommand("--client", Concat(names, "=", reading.line));
+  if (!reading.difference.word.empty()) words->notes.push_back(NoteOfDifference("--client", reading.difference));
+  if (!command.ok() || reading.shell.empty()) return command;
   command->variables.clear();
-  command->words = {kSystemShell, "-c", line};
+  // An image may lack bash.
+  command->words = {IsContainer(run.nodes, names) ? kSystemShell : reading.shell, "-c", reading.line};
   return command;
 }
 
@@ -86,7 +89,7 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
     service->test.words = {typed};
     return absl::OkStatus();
   }
-  const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
+  const absl::StatusOr<NodeCommand> command = ParseClient(typed, run, words);
   if (!command.ok()) return command.status();
   if (command->nodes.size() > 1) {
     return absl::InvalidArgumentError("--client: the test can run in only one service.");
@@ -113,7 +116,7 @@ absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOpti
   if (!place.ok()) return place.status();
   run.provenance.clients = options->client;
   for (const std::string& typed : options->client) {
-    const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
+    const absl::StatusOr<NodeCommand> command = ParseClient(typed, run, words);
     if (!command.ok()) return command.status();
     const absl::StatusOr<Program> program = ProgramOfClient(*command, options->env, place->directory, words);
     if (!program.ok()) return program.status();

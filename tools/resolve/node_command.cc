@@ -17,6 +17,10 @@ bool SplitWords(std::string_view text, std::vector<std::string>* words) {
   char quote = 0;
   for (size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
+    if (quote != '\'' && text.substr(i).starts_with("\\\n")) {
+      ++i;
+      continue;
+    }
     if (quote == 0 && absl::ascii_isspace(static_cast<unsigned char>(c))) {
       in_word = false;
       continue;

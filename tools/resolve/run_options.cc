@@ -33,6 +33,7 @@
 #include "tools/resolve/node_command.h"
 #include "tools/resolve/provenance.h"
 #include "tools/resolve/serve_options.h"
+#include "tools/resolve/shell_line.h"
 #include "tools/resolve/upgrade_options.h"
 #include "tools/resolve/user_command.h"
 #include "tools/resolve/workload_options.h"
@@ -175,12 +176,13 @@ void SetConcurrency(RunOptions* options) {
 }
 
 // Gives nodes the programs of --node NAMES=COMMAND, as they were typed.
-absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
-  for (const std::string& text : options.node) {
+absl::Status ReadNodeCommands(RunOptions* options) {
+  RunConfig* const run = &options->config;
+  for (const std::string& text : options->node) {
     if (!HasCommand(text)) continue;
     const absl::StatusOr<NamedProgram> command = HasNode(*run, &NodeTraits::listens)
                                                      ? ReadServerCommand("--node", text, options)
-                                                     : ReadNamedProgram("--node", text, options.env);
+                                                     : ReadNamedProgram("--node", text, options->env);
     if (!command.ok()) return command.status();
     for (const std::string& name : command->nodes) {
       NodeConfig* node = FindNode(run->nodes, name);
@@ -411,7 +413,7 @@ absl::StatusOr<std::string> ResolveBin(const std::string& bin, std::string_view 
                              found ? "." : "; give the program's path, or a name on PATH."));
 }
 
-absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::string& store) {
+static absl::Status ResolveOnce(OtherWords* words, RunOptions* options, const std::string& store) {
   RunConfig& run = options->config;
   if (absl::Status status = ResolveFiles(options); !status.ok()) return status;
   run.program.args = words->program_arguments;
@@ -442,7 +444,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
     run.program.env = *std::move(environment);
     AddPassedSecrets(options->env, &run.secrets);
   }
-  absl::Status programs = has_containers ? absl::OkStatus() : ReadNodeCommands(*options, &run);
+  absl::Status programs = has_containers ? absl::OkStatus() : ReadNodeCommands(options);
   if (programs.ok() && !has_test) programs = ResolveClients(store, words, options);
   if (!programs.ok()) return programs;
   if (absl::Status status = ReadFaults(words, options); !status.ok()) return status;
@@ -468,6 +470,31 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   }
   if (!HasNode(run, &NodeTraits::defines_operations)) NoteOptionsOfOtherWorkloads(run, words);
   NoteIdleFaults(run, words);
+  return absl::OkStatus();
+}
+
+// A command that starts as plain words keeps that meaning. Otherwise a shell gets its turn.
+absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::string& store) {
+  OtherWords shell_words = *words;
+  RunOptions with_shell = *options;
+  absl::Status status = ResolveOnce(words, options, store);
+  const auto& differences = options->shell_differences;
+  for (const auto& [option, difference] : differences) words->notes.push_back(NoteOfDifference(option, difference));
+  if (differences.empty() || (status.ok() && ServersStart(options->config))) return status;
+  for (const auto& [option, difference] : differences) {
+    // A shell would silently drop the variable. A name with lowercase letters is part of a word, as in Outer$Inner.
+    const std::string& name = difference.variable;
+    if (name.empty() || absl::AsciiStrToUpper(name) != name) continue;
+    return absl::InvalidArgumentError(Concat(option, ": the servers do not start, and $", difference.variable,
+                                             " is not set for them. Set it with --env ", difference.variable,
+                                             "=VALUE, or put it in single quotes."));
+  }
+  with_shell.prefers_shell = true;
+  if (!ResolveOnce(&shell_words, &with_shell, store).ok() || !ServersStart(with_shell.config)) return status;
+  for (const auto& [option, difference] : with_shell.shell_differences)
+    shell_words.notes.push_back(NoteOfDifference(option, difference));
+  *words = std::move(shell_words);
+  *options = std::move(with_shell);
   return absl::OkStatus();
 }
 

@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "tools/base/command_line.h"
+#include "tools/resolve/shell_syntax.h"
 #include "tools/run/config.h"
 
 namespace gyre {
@@ -37,6 +38,9 @@ struct MaelstromOptions {
 
 struct RunOptions {
   RunConfig config;
+  // Not options: the servers' commands that a shell would read differently, by option, and whether a shell runs them.
+  std::vector<std::pair<std::string, ShellDifference>> shell_differences;
+  bool prefers_shell = false;
   // What the config has in another form.
   std::vector<std::string> adapter =
       Option(&adapter, {}, {.name = "adapter",

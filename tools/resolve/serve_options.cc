@@ -132,6 +132,8 @@ absl::Status ChangeServices(std::string_view option, const Words& names, NodeLis
 
 }  // namespace
 
+bool ServersStart(const RunConfig& config) { return TryStart(config) == kStarted; }
+
 void ChooseServingUser(RunConfig* config) {
   RunConfig as_user = *config;
   as_user.serve_as = "user";
@@ -149,7 +151,7 @@ absl::Status ReadServeCommand(const OtherWords& words, RunOptions* options) {
         "--serve takes the whole command of a server. It cannot be combined with --bin, --compose or words after --.");
   }
   if (absl::Status status = RequireOwnClients("--serve", words, options); !status.ok()) return status;
-  const absl::StatusOr<NamedProgram> named = ReadServerCommand("--serve", Concat("=", options->serve), *options);
+  const absl::StatusOr<NamedProgram> named = ReadServerCommand("--serve", Concat("=", options->serve), options);
   if (!named.ok()) return named.status();
   run.nodes = DefaultServedNodes();
   static_cast<Program&>(run.program) = named->program;
@@ -167,19 +169,26 @@ absl::StatusOr<NamedProgram> ReadNamedProgram(std::string_view option, const std
   return NamedProgram{command->nodes, {words[0], {words.begin() + 1, words.end()}, *environment}, variables};
 }
 
-absl::StatusOr<NamedProgram> ReadServerCommand(std::string_view option, const std::string& text,
-                                               const RunOptions& options) {
-  absl::StatusOr<NamedProgram> named = ReadNamedProgram(option, text, options.env);
+absl::StatusOr<NamedProgram> ReadServerCommand(std::string_view option, const std::string& text, RunOptions* options) {
+  const size_t start = std::min(text.find('='), text.size() - 1) + 1;
+  const auto read = [&](const std::string& line) {
+    return ReadNamedProgram(option, text.substr(0, start) + line, options->env);
+  };
+  absl::StatusOr<NamedProgram> named = read(WithoutComments(text.substr(start)));
+  if (!named.ok()) return named;
+  const ShellReading reading = ReadShellLine(text.substr(start), named->program.env, options->prefers_shell);
+  named = read(reading.line);
   if (!named.ok()) return named;
   Program& program = named->program;
-  const std::optional<std::string> script = ShellScriptOf(text.substr(text.find('=') + 1), program.env);
-  if (!script.has_value()) {
-    if (options.config.directory.empty()) MakeFileArgumentsAbsolute(&program);
+  if (!reading.difference.word.empty()) options->shell_differences.emplace_back(option, reading.difference);
+  if (reading.shell.empty()) {
+    if (options->config.directory.empty()) MakeFileArgumentsAbsolute(&program);
     return named;
   }
   program.args.push_back(program.bin);
-  if (absl::Status status = CheckFilesOfScript(option, program.args, options.config); !status.ok()) return status;
-  return NamedProgram{named->nodes, {kSystemShell, {"-c", *script}, *NodeEnvironment(options.env)}, options.env};
+  if (absl::Status status = CheckFilesOfScript(option, program.args, options->config); !status.ok()) return status;
+  const Program shell = {reading.shell, {"-c", ServerScriptOf(reading.line)}, *NodeEnvironment(options->env)};
+  return NamedProgram{named->nodes, shell, options->env};
 }
 
 void ExtendSearchPath(Program* program) {
@@ -205,14 +214,14 @@ absl::Status ResolveServices(OtherWords* words, RunOptions* options) {
   absl::Status status = RequireOwnClients("--service", *words, options);
   run.nodes.clear();
   for (uint64_t rank = 0; rank < options->service.size(); ++rank) {
-    const auto named = ReadServerCommand("--service", options->service[rank], *options);
+    const auto named = ReadServerCommand("--service", options->service[rank], options);
     if (!named.ok()) return named.status();
     for (const std::string& name : named->nodes)
       run.nodes.push_back({.name = name, .program = named->program, .service = ServiceSettings{rank}});
     static_cast<Program&>(run.program) = named->program;
   }
   for (const std::string& text : options->setup) {
-    const auto named = ReadServerCommand("--setup", text, *options);
+    const auto named = ReadServerCommand("--setup", text, options);
     if (!named.ok()) return named.status();
     status.Update(ChangeServices("--setup", named->nodes, &run.nodes,
                                  [&](ServiceSettings* each) { each->setup = named->program; }));
@@ -225,8 +234,9 @@ absl::Status ResolveServices(OtherWords* words, RunOptions* options) {
 Words ServeWords(const RunConfig& config) {
   const auto shown = [&](const Words& names, const Program& program) {
     const Words& args = program.args;
-    const bool is_script = program.bin == kSystemShell && args.size() == 2 && args[0] == "-c" &&
-                           program.env == config.program.env && ShellScriptOf(args[1], program.env) == args[1];
+    const bool is_script = args.size() == 2 && args[0] == "-c" && program.env == config.program.env &&
+                           ReadShellLine(args[1], program.env).shell == program.bin &&
+                           ServerScriptOf(WithoutComments(args[1])) == args[1];
     return is_script ? Concat(absl::StrJoin(names, ","), "=", args[1])
                      : ShowNodeCommand(names, program, config.program.env);
   };

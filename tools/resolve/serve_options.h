@@ -22,8 +22,7 @@ struct NamedProgram {
 // Reads NAMES=COMMAND.
 absl::StatusOr<NamedProgram> ReadNamedProgram(std::string_view option, const std::string& text, Words variables);
 // The same for an ordinary server, whose command may have shell syntax. REQUIRES: --files has been resolved.
-absl::StatusOr<NamedProgram> ReadServerCommand(std::string_view option, const std::string& text,
-                                               const RunOptions& options);
+absl::StatusOr<NamedProgram> ReadServerCommand(std::string_view option, const std::string& text, RunOptions* options);
 
 // Lets a server find the programs next to its own, such as those of a virtual environment. The caller's full PATH
 // would make a seed depend on the terminal. Does nothing if the user has set PATH.
@@ -35,6 +34,9 @@ inline std::vector<NodeConfig> DefaultServedNodes() { return {NodeConfig{"n0"}};
 
 // The options that give this run's servers: --serve, or those of its services.
 Words ServeWords(const RunConfig& config);
+
+// Runs only the setup commands and the start of the servers.
+bool ServersStart(const RunConfig& config);
 
 // Sets `serve_as` to "user" if the server exits at its start as root, and starts as an ordinary user. PostgreSQL does
 // that. The trial runs do not depend on the seed, so all seeds of a sweep get the same user.

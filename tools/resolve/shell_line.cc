@@ -1,5 +1,5 @@
-// Arguments such as "*", "Outer$Inner" and "jdbc:h2:db;MODE=MySQL" need no quotes without a shell, so they do not count
-// as shell syntax.
+// Arguments such as "*", "Outer$Inner" and "jdbc:h2:db;MODE=MySQL" have always worked without quotes, so they alone do
+// not give a command a shell.
 #include "tools/resolve/shell_line.h"
 
 #include <algorithm>
@@ -9,6 +9,9 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/console.h"
+#include "tools/resolve/environment.h"
 #include "tools/resolve/node_command.h"
 
 namespace gyre {
@@ -19,22 +22,41 @@ constexpr std::string_view kWaitOnSigterm = "trap \"wait; exit\" TERM; ";
 constexpr std::string_view kShellWords[] = {".",      "[",      "case",  "cd",   "done",  "esac", "exec",
                                             "exit",   "export", "fi",    "for",  "if",    "set",  "trap",
                                             "ulimit", "umask",  "until", "wait", "while", "{",    "}"};
+// dash, which is /bin/sh on Debian, rejects these or gives them another meaning.
+constexpr std::string_view kBashWords[] = {"[[", "declare", "pipefail", "pushd", "shopt", "source"};
+constexpr std::string_view kBashOperators[] = {" &>", " |& ", " <<<", " <(", " >("};
+constexpr char kBash[] = "/bin/bash";
 
-// The line with a "%" for each escaped character, and for each character within one of the `quotes`.
-std::string Masked(std::string_view line, std::string_view quotes) {
-  std::string masked(line);
-  char quote = 0;
-  for (size_t i = 0; i < line.size(); ++i) {
-    if (line[i] == '\\' && quote != '\'' && i + 1 < line.size()) {
-      masked[i] = masked[i + 1] = line[i + 1] == '\n' && quote == 0 ? ' ' : '%';
-      ++i;
-    } else if (line[i] == quote || (quote == 0 && (line[i] == '"' || line[i] == '\''))) {
-      quote = quote == 0 ? line[i] : '\0';
-    } else if (quote != 0 && quotes.find(quote) != std::string_view::npos) {
-      masked[i] = '%';
-    }
-  }
-  return masked;
+std::vector<absl::string_view> BlankSeparated(std::string_view text) {
+  return absl::StrSplit(ToAbsl(text), absl::ByAnyChar(" \t\n"), absl::SkipEmpty());
+}
+
+bool IsShellWord(absl::string_view word) { return std::ranges::count(kShellWords, ToStd(word)) > 0; }
+
+// The program or keyword that a command begins with; empty if it has only assignments.
+std::string_view FirstWordOf(std::string_view command) {
+  const std::vector<absl::string_view> words = BlankSeparated(command);
+  const auto first = std::ranges::find_if(words, [](absl::string_view word) { return !IsAssignment(ToStd(word)); });
+  return first == words.end() ? command.substr(command.size()) : ToStd(*first);
+}
+
+bool NeedsBash(const std::string& masked) {
+  const auto has = [&](std::string_view part) { return masked.find(part) != std::string::npos; };
+  const std::vector<absl::string_view> commands = absl::StrSplit(masked, absl::ByAnyChar(";&|(\n"));
+  return std::ranges::any_of(kBashOperators, has) || std::ranges::any_of(commands, [&](absl::string_view command) {
+           const std::string_view first = FirstWordOf(ToStd(command));
+           return std::ranges::count(kBashWords, first == "set" ? ToStd(BlankSeparated(ToStd(command)).back()) : first);
+         });
+}
+
+// The arguments of one command may also be on several lines.
+bool HasSeveralCommands(const std::string& masked) {
+  const std::vector<absl::string_view> lines = absl::StrSplit(masked, '\n', absl::SkipWhitespace());
+  return lines.size() > 1 && std::all_of(lines.begin() + 1, lines.end(), [](absl::string_view line) {
+           const std::string first(FirstWordOf(ToStd(line)));
+           return IsShellWord(first) || (!first.empty() && (first.find('/') != first.npos || !Exists(first)) &&
+                                         ResolveProgram(first, CallersVariable("PATH"), ".").ok());
+         });
 }
 
 bool HasOperator(const std::string& word) {
@@ -66,34 +88,99 @@ std::string WithTraps(std::string line, const std::string& masked) {
   return Concat(kWaitOnSigterm, line);
 }
 
-}  // namespace
+std::string MaskedCommand(std::string_view line) {
+  return absl::StrReplaceAll(MaskQuoted(line, "'\""), {{">&", ">%"}});
+}
 
-std::optional<std::string> ShellScriptOf(std::string_view line, const Environment& env) {
-  line = ToStd(absl::StripAsciiWhitespace(ToAbsl(line)));
-  const auto words_of = [](std::string_view text) -> std::vector<absl::string_view> {
-    return absl::StrSplit(ToAbsl(text), absl::ByAnyChar(" \t\n"), absl::SkipEmpty());
-  };
-  const auto is_shells = [](absl::string_view word) { return std::ranges::count(kShellWords, ToStd(word)) > 0; };
-  const std::string masked = absl::StrReplaceAll(Masked(line, "'\""), {{">&", ">%"}});
-  const std::vector<absl::string_view> words = words_of(masked);
-  if (words.empty()) return std::nullopt;
+bool NeedsShell(std::string_view line, const Environment& env) {
+  const std::string masked = MaskedCommand(line);
+  const std::vector<absl::string_view> words = BlankSeparated(masked);
+  if (words.empty()) return false;
   const auto starts_shell = [](absl::string_view program, absl::string_view options) {
     return ToStd(program).ends_with("sh") && options.front() == '-' && options.back() == 'c';
   };
   // The variables in `sh -c "..."` are for that shell.
   const bool names_shell = std::ranges::adjacent_find(words, starts_shell) != words.end();
-  if (std::ranges::none_of(words, [](absl::string_view word) { return HasOperator(std::string(word)); }) &&
-      !is_shells(words[0]) && !HasExpansion(names_shell ? masked : Masked(line, "'"), env)) {
-    return std::nullopt;
+  return std::ranges::any_of(words, [](absl::string_view word) { return HasOperator(std::string(word)); }) ||
+         IsShellWord(words[0]) || HasExpansion(names_shell ? masked : MaskQuoted(line, "'"), env);
+}
+
+// Compares a line that gyre's shell runs with the same line in a terminal.
+ShellDifference DifferenceOfScript(const std::string& line, const Environment& env, bool has_bash) {
+  using Kind = ShellDifference::Kind;
+  constexpr std::string_view kBashVariables[] = {"BASHPID", "EUID", "HOSTNAME", "OSTYPE", "RANDOM", "SECONDS", "UID"};
+  if (const std::string word = FindBashWord(line); !has_bash && !word.empty())
+    return {.word = word, .kind = Kind::kOtherShell};
+  const auto home = std::ranges::find(env, "HOME", &Environment::value_type::first);
+  if (home != env.end() && home->second != CallersVariable("HOME") && WithHomeDirectory(line, "/") != line)
+    return {.word = "~", .kind = Kind::kOtherHome};
+  for (const std::string& name : InheritedVariables(line)) {
+    if (name == "PWD" || name.starts_with("GYRE_") ||
+        std::ranges::count(env, name, &Environment::value_type::first) > 0)
+      continue;
+    if (std::ranges::count(kBashVariables, name) > 0) {
+      if (!has_bash) return {.word = "$" + name, .kind = Kind::kOtherShell};
+    } else if (!env.empty() && !CallersVariable(name.c_str()).empty()) {
+      return {.word = name, .kind = Kind::kEmptyVariable};
+    }
   }
+  return {};
+}
+
+}  // namespace
+
+ShellReading ReadShellLine(std::string_view line, const Environment& env, bool prefers_shell) {
+  ShellReading reading = {WithoutComments(line)};
+  const std::string masked = MaskedCommand(reading.line);
+  const char* const bash = Exists(kBash) ? kBash : kSystemShell;
+  const bool needs_bash = NeedsBash(masked);
+  const bool needs_shell = NeedsShell(reading.line, env);
+  reading.difference =
+      needs_shell ? DifferenceOfScript(reading.line, env, needs_bash) : FindShellDifference(reading.line);
+  if (needs_shell && (!prefers_shell || reading.difference.word.empty())) {
+    reading.shell = needs_bash ? bash : kSystemShell;
+    return reading;
+  }
+  const bool is_file = !reading.difference.word.empty() && Exists(reading.difference.word);
+  if (!needs_bash && !HasSeveralCommands(masked) && !prefers_shell && (!reading.difference.is_in_program || is_file))
+    return reading;
+  // A server has another home directory.
+  reading = {WithHomeDirectory(reading.line, CallersVariable("HOME"))};
+  if (!needs_shell && !needs_bash && FindShellDifference(reading.line).word.empty()) return reading;
+  return {reading.line, bash, DifferenceOfScript(reading.line, env, true)};
+}
+
+std::string NoteOfDifference(std::string_view option, const ShellDifference& difference) {
+  const std::string word = EscapeForTerminal(difference.word);
+  switch (difference.kind) {
+    case ShellDifference::Kind::kOtherShell:
+      return Concat(option, ": the command runs in /bin/sh, which may read ", word,
+                    " differently from bash. To use bash, write bash -c '...'.");
+    case ShellDifference::Kind::kOtherHome:
+      return Concat(option, ": ~ is the node's home directory, unlike in your shell. To use yours, add --env HOME.");
+    case ShellDifference::Kind::kEmptyVariable:
+      return Concat(option, ": $", word, " is not set for the node, unlike in your shell. To pass it, add --env ", word,
+                    ".");
+    case ShellDifference::Kind::kLiteral:
+      break;
+  }
+  const bool needs_variable = !difference.variable.empty() && option != "--client";
+  return Concat(option, ": the program gets ", word, " as it is, unlike in a shell. To expand it, ",
+                needs_variable ? Concat("add --env ", difference.variable) : "write bash -c '...'",
+                ". To keep it, put it in single quotes.");
+}
+
+std::string ServerScriptOf(std::string_view line) {
+  const std::string masked = absl::StrReplaceAll(MaskedCommand(line), {{" &>", " %>"}});
   const std::string_view last = std::string_view(masked).substr(masked.find_last_of(";&\n") + 1);
-  const std::vector<absl::string_view> command = words_of(last);
-  const auto program = std::ranges::find_if(command, [](absl::string_view word) { return !IsAssignment(ToStd(word)); });
-  if (line.starts_with(kWaitOnSigterm) || (program != command.end() && *program == "exec")) return std::string(line);
-  if (program == command.end() || is_shells(*program) || last.find_first_of("|()`") != std::string_view::npos)
+  const std::string_view program = FirstWordOf(last);
+  if (line.starts_with(kWaitOnSigterm) || program == "exec") return std::string(line);
+  if (program.empty() || IsShellWord(ToAbsl(program)) || std::ranges::count(kBashWords, program) > 0 ||
+      last.find_first_of("|()`") != std::string_view::npos) {
     return WithTraps(std::string(line), masked);
+  }
   // With exec, the server's own signal and exit status are those of the node.
-  return std::string(line).insert(static_cast<size_t>(program->data() - masked.data()), "exec ");
+  return std::string(line).insert(static_cast<size_t>(program.data() - masked.data()), "exec ");
 }
 
 }  // namespace gyre

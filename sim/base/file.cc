@@ -189,6 +189,17 @@ absl::StatusOr<std::vector<std::string>> ListDirectory(const std::string& path) 
   return names;
 }
 
+int64_t BytesBelow(const std::string& directory) {
+  int64_t bytes = 0;
+  for (const std::string& name : ListDirectory(directory).value_or(std::vector<std::string>())) {
+    const std::string path = directory + "/" + name;
+    struct stat status = {};
+    if (lstat(path.c_str(), &status) != 0) continue;
+    bytes += S_ISDIR(status.st_mode) ? BytesBelow(path) : S_ISREG(status.st_mode) ? status.st_size : 0;
+  }
+  return bytes;
+}
+
 absl::StatusOr<Digest> DigestOfFile(const std::string& path) {
   DigestStream stream;
   const absl::Status status = ReadPieces(path, [&](std::string_view piece) { stream.AddRaw(piece); });

@@ -54,6 +54,9 @@ bool Exists(const std::string& path);
 bool IsDirectory(const std::string& path);
 // The names in a directory, sorted, without "." and "..".
 absl::StatusOr<std::vector<std::string>> ListDirectory(const std::string& path);
+// The total size of the regular files below a directory. Does not follow links.
+int64_t BytesBelow(const std::string& directory);
+
 // XXH3 of a file's bytes, read in pieces. Equals DigestOf(ReadFile).
 absl::StatusOr<Digest> DigestOfFile(const std::string& path);
 

@@ -108,8 +108,13 @@ std::vector<NodeId> Servers::node_ids() const {
 }
 
 absl::Status Servers::Start(NodeRole role, Instant now) {
+  // These start within a second or two, and an interrupted run then keeps its results. Thousands take minutes.
+  constexpr uint32_t kUninterruptedStarts = 100;
+  uint32_t starts = 0;
   for (uint32_t i = 0; i < servers_.size(); ++i) {
     if (servers_[i].role != role || servers_[i].removed || names_[i] == config_->driver) continue;
+    if (++starts > kUninterruptedStarts && hooks_->interrupted != nullptr && *hooks_->interrupted != 0)
+      return absl::CancelledError("Interrupted while the nodes were starting.");
     if (absl::Status started = StartNode(i, Files::kEmpty, now); !started.ok()) return started;
   }
   return absl::OkStatus();

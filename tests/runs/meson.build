@@ -11,7 +11,7 @@ foreach name : [
   'explain', 'faults', 'hang_up', 'ignore', 'kept_seeds', 'libraries', 'limits', 'liveness', 'mistakes', 'mounts', 'mutations', 'named_nodes',
   'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_shrinking', 'own_tests', 'own_timeouts', 'own_workloads',
   'judge', 'locks', 'machine', 'phases', 'power', 'probes', 'project', 'properties', 'races', 'report_runs', 'runner_start', 'several_bugs',
-  'sanitizers', 'start_commands', 'starts', 'suites',
+  'bounds', 'sanitizers', 'start_commands', 'starts', 'suites',
   'plan', 'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'serial', 'server_errors', 'services', 'examples', 'sharing', 'shrink', 'slurm',
   'snapshots', 'sockets', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes',
   'variants', 'verdicts', 'zoo'

@@ -67,6 +67,7 @@ ExitStatus RunAndPrint(const ResolvedTest& test, Seed first, const TestCommandOp
     ProgressLine progress(console);
     const absl::StatusOr<StoredRun> run = RunSeed(config, options, SurroundingsFor(options, console, &progress));
     progress.Clear();
+    if (absl::IsCancelled(run.status())) return Fail(run.status(), console);
     if (!run.ok()) return Worst(status, Refuse(run.status(), console));
     const RunSummary& summary = run->record.result;
     if (!run->files.ok()) console.Complain(run->files);

@@ -1,6 +1,7 @@
 #include "tools/pack/open_pack.h"
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -143,6 +144,33 @@ absl::Status Unpack(const std::string& path, const std::string& directory) {
                                                                              : FileError("create", latest, errno);
 }
 
+// Until this process exits, no other one removes the unpacked pack. False if it does not exist.
+bool HoldPack(const std::string& place) {
+  const int directory = open(place.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  flock(directory, LOCK_SH);
+  return utimensat(AT_FDCWD, place.c_str(), nullptr, 0) == 0 || IsDirectory(place);
+}
+
+// Removes the packs that were used longest ago, except for those in use. A pack's file can restore it.
+void TrimPacks() {
+  constexpr int64_t kMaxUnpackedBytes = int64_t{4} << 30;
+  std::multimap<std::filesystem::file_time_type, std::string, std::greater<>> by_use;
+  for (const std::string& name : ListDirectory(PacksDirectory()).value_or(std::vector<std::string>())) {
+    const std::string place = Concat(PacksDirectory(), "/", name);
+    std::error_code ignored;
+    if (!name.starts_with('.')) by_use.emplace(std::filesystem::last_write_time(place, ignored), place);
+  }
+  int64_t bytes = 0;
+  for (const auto& [time, place] : by_use) {
+    bytes += BytesBelow(place);
+    const ScopedFd directory(open(place.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (bytes <= kMaxUnpackedBytes || flock(directory.get(), LOCK_EX | LOCK_NB) != 0) continue;
+    // A removal that is interrupted must not leave a part under the pack's name.
+    const absl::StatusOr<OwnedDirectory> trash = OwnedDirectory::Create(PacksDirectory(), ".partial-");
+    if (trash.ok()) (void)!rename(place.c_str(), (trash->path() + "/pack").c_str());
+  }
+}
+
 }  // namespace
 
 bool IsPack(const std::string& path) {
@@ -179,12 +207,14 @@ absl::StatusOr<std::string> OpenPack(const std::string& path) {
   if (!digest.ok()) return digest.status();
   // With more ids, the files of images get other owners.
   const std::string place = Concat(PacksDirectory(), "/", digest->Hex(), "-", EnterUserNamespace().ids);
-  if (IsDirectory(place)) return place;
+  if (HoldPack(place)) return place;
   absl::StatusOr<OwnedDirectory> directory = CreatePackDirectory();
   if (!directory.ok()) return directory.status();
   if (const absl::Status status = UnpackInto(path, directory->path()); !status.ok()) return status;
   // Another process may have been faster.
   if (const absl::Status moved = directory->MoveTo(place); !moved.ok() && !IsDirectory(place)) return moved;
+  HoldPack(place);
+  TrimPacks();
   return place;
 }
 

@@ -31,6 +31,7 @@
 #include "tools/resolve/existing_test.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/node_command.h"
+#include "tools/resolve/node_limit.h"
 #include "tools/resolve/provenance.h"
 #include "tools/resolve/serve_options.h"
 #include "tools/resolve/shell_line.h"
@@ -71,6 +72,7 @@ absl::Status ResolveNodes(OtherWords* words, RunOptions* options) {
     }
     if (names.size() == before) words->notes.push_back("--nodes-file has no effect: the file names no nodes.");
   }
+  if (absl::Status status = CheckNodesFit(options->node_count.value_or(names.size())); !status.ok()) return status;
   if (options->node_count.has_value()) {
     run.nodes.clear();
     for (uint64_t i = 0; i < *options->node_count; ++i) run.nodes.push_back({Concat("n", i)});

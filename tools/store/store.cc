@@ -19,6 +19,7 @@
 #include "sim/base/scoped_fd.h"
 #include "tools/base/console.h"
 #include "tools/run/run_files.h"
+#include "tools/store/store_size.h"
 
 namespace gyre {
 namespace {
@@ -100,6 +101,8 @@ absl::StatusOr<std::string> StoreEntry::Commit(uint64_t seed) {
   std::error_code ignored;
   std::filesystem::permissions(path(), std::filesystem::perms(0755), ignored);
   if (const absl::Status moved = directory_.MoveTo(name); !moved.ok()) return CannotStore(moved);
+  const std::string note = NoteOfStoreSize(std::filesystem::path(place_).parent_path(), name);
+  if (!note.empty()) Console().Complain(note);
   return name;
 }
 

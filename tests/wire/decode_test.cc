@@ -10,6 +10,7 @@
 #include "tools/secrets/detection.h"
 #include "tools/secrets/masking.h"
 #include "tools/wire/postgresql_values.h"
+#include "tools/wire/sql_comments.h"
 
 namespace gyre {
 namespace {
@@ -59,6 +60,14 @@ TEST_CASE("PostgreSQL's binary values read as the server prints them, or as byte
       {1007, "000000010000000000000017ffffffff00000001", "(20 bytes)"},
   };
   for (const auto& row : rows) CHECK(PgBinaryText(row.type, BytesOfHex(row.hex).value()) == row.text);
+}
+
+TEST_CASE("comments are removed from SQL, except in quotes") {
+  CHECK(WithoutSqlComments("-- name: Get :one\nSELECT a FROM t") == "SELECT a FROM t");
+  CHECK(WithoutSqlComments("/* it's from x */UPDATE/**/t /*route='/a'*/") == "UPDATE t");
+  CHECK(WithoutSqlComments("SELECT '--', 'a''/*', \"--\" -- the end") == "SELECT '--', 'a''/*', \"--\"");
+  CHECK(WithoutSqlComments("SELECT 1 /* cut of") == "SELECT 1");
+  CHECK(WithoutSqlComments("SELECT 'cut of") == "SELECT 'cut of");
 }
 
 TEST_CASE("a name is a credential by its words") {

@@ -12,6 +12,7 @@
 #include "tools/base/console.h"
 #include "tools/explain/story/call_words.h"
 #include "tools/explain/story/report_events.h"
+#include "tools/wire/sql_comments.h"
 
 namespace gyre {
 namespace {
@@ -25,6 +26,7 @@ struct DbStatement {
   std::string table = {};  // or a Redis key; empty for COMMIT and for other protocols
   bool is_read = false;
   size_t request = 0;
+  std::string verb = {};  // in lowercase
 
   // A statement that waits for a lock takes effect when it is answered.
   int64_t time() const { return std::max({call->sent, call->received, call->answered}); }
@@ -38,14 +40,17 @@ DbStatement StatementOf(uint32_t number, const CallGraph& graph) {
   constexpr std::string_view kBeforeTable[] = {"from", "into", "update"};
   DbStatement statement = {&graph.calls[number], number};
   const std::string& protocol = statement.call->protocol;
+  const bool is_sql = protocol == "postgresql" || protocol == "mysql";
+  const std::string text = is_sql ? WithoutSqlComments(statement.call->request) : statement.call->request;
   const std::vector<std::string> words =
-      absl::StrSplit(absl::AsciiStrToLower(statement.call->request), absl::ByAnyChar(" \t\r\n\"`("), absl::SkipEmpty());
+      absl::StrSplit(absl::AsciiStrToLower(text), absl::ByAnyChar(" \t\r\n\"`("), absl::SkipEmpty());
+  if (!words.empty()) statement.verb = words[0];
   if (words.size() < 2) return statement;
   statement.is_read = std::ranges::count(kReads, words[0]) > 0;
   const auto before =
       std::find_first_of(words.begin(), words.end() - 1, std::begin(kBeforeTable), std::end(kBeforeTable));
   if (protocol == "redis") statement.table = words[1];
-  if ((protocol == "postgresql" || protocol == "mysql") && before + 1 != words.end()) statement.table = before[1];
+  if (is_sql && before + 1 != words.end()) statement.table = before[1];
   return statement;
 }
 
@@ -132,9 +137,8 @@ void KeepDecisive(const std::vector<const RequestTrace*>& requests, const CallGr
   }
   const auto weight = [&](const DbStatement& each) -> size_t {
     const Use& use = uses[each.table];
-    const std::string verb = absl::AsciiStrToLower(each.call->request.substr(0, each.call->request.find(' ')));
     if (each.call->has_failed()) return 20;
-    if (each.table.empty()) return verb == "commit" || verb == "rollback" ? 7 : requests.size() == 1 ? 2 : 0;
+    if (each.table.empty()) return each.verb == "commit" || each.verb == "rollback" ? 7 : requests.size() == 1 ? 2 : 0;
     const bool is_of_job = each.call->from != graph.calls[requests[each.request]->spans[0].call].to;
     if (use.writers.empty() || is_of_job) return use.writers.empty() ? 0 : 1;
     return (use.has_failed ? 10 : 2) + use.writers.size() + (use.readers.empty() ? 0 : 2) + (each.is_read ? 0 : 1);
@@ -149,8 +153,10 @@ void KeepDecisive(const std::vector<const RequestTrace*>& requests, const CallGr
 // Without an ORM's quotes, table prefixes and long lists of columns.
 std::string BriefStatement(const DbStatement& statement) {
   constexpr size_t kLongColumnList = 32;
-  std::string sql = RequestInWords(*statement.call);
-  if (statement.table.empty() || statement.call->protocol == "redis") return sql;
+  if (statement.table.empty() || statement.call->protocol == "redis") return RequestInWords(*statement.call);
+  ServiceCall call = *statement.call;
+  call.request = WithoutSqlComments(call.request);
+  std::string sql = RequestInWords(call);
   sql = absl::StrReplaceAll(absl::StrReplaceAll(sql, {{"\"", ""}, {"`", ""}}), {{statement.table + ".", ""}});
   const std::string upper = absl::AsciiStrToUpper(sql);
   const size_t begin = upper.starts_with("SELECT")   ? upper.find(' ')

@@ -126,6 +126,20 @@ class Sorting(SuiteCase):
             done = self.gyre(*RUN, "--match", text, "--seeds", "1-40", "--", "./suite", "no stock", status=1)
             self.assertEqual([each["message"] for each in done.json()["failures"] if each["cause"]], [message] if message else [])
 
+    @runs.long
+    def test_match_prefers_equal_values_to_other_values(self):
+        # Prints TAP. The first test fails with a random value, and the second always with the same one.
+        self.write("suite", """#!/bin/sh
+fail() { printf 'not ok %s - %s\\n  ---\\n  message: %s\\n  ...\\n' "$@"; }
+fail 1 case1 "took $(od -An -N2 -tu2 /dev/urandom) ms"; fail 2 case2 "took 7.5 ms"; echo 1..2; exit 1
+""", 0o755)
+        for text, test in ("took 7.5 ms", "case2"), ("case1: took 0.25 ms", "case1"), ("case3: took 1 ms", None), ("0.25", None):
+            done = self.gyre(*RUN, "--match", text, "--seeds", "1-4", "--", "./suite", status=1)
+            self.assertEqual("No failure has the text" in " ".join(done.out.split()), test is None, done)
+            if test is not None:
+                self.assertIn(f"\n{test}: took", done.out)
+        self.assertNotIn("No failure has", self.gyre(*RUN, "--match", "message: took 1 ms", "--", "./suite", status=1).out)
+
     def test_a_message_shows_no_secret(self):
         self.build("classes.c")
         done = self.gyre(*RUN, "--keep-going", "--seeds", "1-1", "--time-budget", 0.001, "--junit", "all.xml", "--env", "SHOP_TOKEN", "--",

@@ -242,7 +242,10 @@ class CommandRuns {
 
   // Seed 1 has no pauses. Only other seeds show whether its failures are flaky, and those must not hide other tests.
   bool EndsSearch(const RunSummary& run) {
-    return !options_.keep_going && std::ranges::any_of(suite_.Wanted(), [&](const SuiteReport::Entry* each) {
+    // The values of --match may still occur, unless so many seeds have had the same failure with others.
+    constexpr uint64_t kSimilarSeeds = 3;
+    if (options_.keep_going) return false;
+    return std::ranges::any_of(suite_.Wanted(kSimilarSeeds), [&](const SuiteReport::Entry* each) {
       return each->first.seed != kCalibrationSeed || each->first.valid != Validity::kInvalid ||
              each->gate.IsAbsentFrom(run) || suite_.seeds() >= kSeedsOfAlways;
     });

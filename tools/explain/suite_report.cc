@@ -105,6 +105,7 @@ std::string SuiteReport::Add(const RunSummary& run) {
   ++seeds_;
   if (run.valid == Validity::kValid) ++passed_;
   if (run.valid == Validity::kValid && failed.has_wanted_text) passes_with_text_ = true;
+  if (run.valid == Validity::kValid && failed.has_similar_text) passes_with_similar_text_ = true;
   if (run.valid != Validity::kValid && Accepts(run) && MissingProof(failed).empty()) has_whole_run_ = true;
   std::string news;
   const auto add = [&](const std::string& test, const std::string& message) {
@@ -112,7 +113,7 @@ std::string SuiteReport::Add(const RunSummary& run) {
     Entry* entry = Find(gate, failed.unfinished);
     // The wanted text may have values, by which failures are not told apart.
     const bool is_first_match = !wanted_text_.empty() && entry != nullptr && !entry->is_ignored &&
-                                HasText(message, wanted_text_) && Wanted().empty();
+                                HasText(message, wanted_text_) && Wanted(UINT64_MAX).empty();
     if (entry == nullptr || is_first_match) {
       entry = &entries_.emplace_back(Entry{gate, message, run, !test.empty() && IsIgnored(test)});
       const char* const verb = run.valid == Validity::kInvalid ? " fails: " : " has no verdict: ";
@@ -121,6 +122,7 @@ std::string SuiteReport::Add(const RunSummary& run) {
     }
     ++entry->seeds;
     entry->is_always_with_text = entry->is_always_with_text && failed.has_wanted_text;
+    entry->is_always_similar = entry->is_always_similar && failed.has_similar_text;
   };
   // A hang and the test that hangs are one failure.
   const bool is_stuck_in_test = !failed.unfinished.empty() && run.failure.anomaly != "command-failed";
@@ -133,14 +135,20 @@ std::string SuiteReport::Add(const RunSummary& run) {
 }
 
 // Text elsewhere in the output belongs to a failure only if passing seeds do not print it.
-std::vector<SuiteReport::Entry*> SuiteReport::Wanted() {
-  std::vector<Entry*> by_message, by_output;
+std::vector<SuiteReport::Entry*> SuiteReport::Wanted(uint64_t min_similar_seeds) {
+  std::vector<Entry*> by_message, by_output, by_similar_message, by_similar_output;
   for (Entry& each : entries_) {
     if (each.is_ignored) continue;
     if (HasText(LabelWithMessage(each), wanted_text_)) by_message.push_back(&each);
     if (each.is_always_with_text && !passes_with_text_) by_output.push_back(&each);
+    if (each.seeds < min_similar_seeds) continue;
+    if (HasSimilarText(LabelWithMessage(each), wanted_text_)) by_similar_message.push_back(&each);
+    if (each.is_always_similar && !passes_with_similar_text_) by_similar_output.push_back(&each);
   }
-  return by_message.empty() ? by_output : by_message;
+  for (const std::vector<Entry*>& entries : {by_message, by_output, by_similar_message}) {
+    if (!entries.empty()) return entries;
+  }
+  return by_similar_output;
 }
 
 std::string SuiteReport::WhyNotIgnored(const RunSummary& run) const {

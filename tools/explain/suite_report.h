@@ -20,6 +20,7 @@ class SuiteReport {
     bool is_ignored = false;
     uint64_t seeds = 0;
     bool is_always_with_text = true;  // each of those seeds printed the wanted text
+    bool is_always_similar = true;    // or that text with other values
     // The caller sets these.
     FailureClass kind = FailureClass::kUnsorted;
     std::optional<Duration> delay = {};  // as of NeededDelay
@@ -42,8 +43,9 @@ class SuiteReport {
   uint64_t seeds() const { return seeds_; }
   uint64_t passed() const { return passed_; }
   std::vector<Entry>& entries() { return entries_; }
-  // The failures to sort and explain. The pointers are valid until the next Add.
-  std::vector<Entry*> Wanted();
+  // The failures to sort and explain. The pointers are valid until the next Add. If none has the wanted text, these are
+  // the failures that have it with other values, and that so many seeds have had.
+  std::vector<Entry*> Wanted(uint64_t min_similar_seeds = 1);
 
   // One line, or nothing without --ignore. REQUIRES: !Accepts(run).
   std::string WhyNotIgnored(const RunSummary& run) const;
@@ -70,6 +72,7 @@ class SuiteReport {
   const std::vector<std::string> ignored_;
   const std::string wanted_text_;
   bool passes_with_text_ = false;
+  bool passes_with_similar_text_ = false;
   std::vector<Entry> entries_;
   uint64_t seeds_ = 0;
   uint64_t passed_ = 0;

@@ -1,11 +1,13 @@
 #include "tools/run/failed_tests.h"
 
+#include <algorithm>
 #include <set>
 
 #include "absl/strings/ascii.h"
 #include "sim/base/colors.h"
 #include "sim/base/file.h"
 #include "sim/test_output/runner_commands.h"
+#include "sim/test_output/runners.h"
 #include "tools/base/option.h"
 
 namespace gyre {
@@ -43,14 +45,15 @@ Json ToJson(const FailedTests& failed) {
                      Json::Array(failed.assertions.begin(), failed.assertions.end()),
                      Json::Array(failed.signatures.begin(), failed.signatures.end()),
                      failed.has_wanted_text,
-                     failed.unfinished};
+                     failed.unfinished,
+                     failed.has_similar_text};
 }
 
 FailedTests FailedTestsFromJson(const Json& json) {
   const Json::Array& parts = json.AsArray();
-  return {TextsOf(parts[0]),   parts[1].AsBool(), TextsOf(parts[2]),   parts[3].AsString(),
-          parts[4].AsString(), parts[5].AsBool(), TextsOf(parts[6]),   TextsOf(parts[7]),
-          TextsOf(parts[8]),   parts[9].AsBool(), parts[10].AsString()};
+  return {TextsOf(parts[0]),   parts[1].AsBool(), TextsOf(parts[2]),    parts[3].AsString(),
+          parts[4].AsString(), parts[5].AsBool(), TextsOf(parts[6]),    TextsOf(parts[7]),
+          TextsOf(parts[8]),   parts[9].AsBool(), parts[10].AsString(), parts[11].AsBool()};
 }
 
 bool HasText(std::string_view output, std::string_view text) {
@@ -60,6 +63,25 @@ bool HasText(std::string_view output, std::string_view text) {
     return letters;
   };
   return plain(output).find(plain(text)) != std::string::npos;
+}
+
+bool HasSimilarText(std::string_view output, std::string_view text) {
+  const auto masked = [](std::string_view colored) {
+    const std::string plain = WithoutColors(colored);
+    std::string lines;
+    for (const std::string_view line : test_output::SplitLines(plain)) lines += test_output::MaskValues(line);
+    return lines;
+  };
+  const auto is_in_name = [](char c) { return c == '_' || absl::ascii_isalnum(static_cast<unsigned char>(c)); };
+  const std::string plain = WithoutColors(text);
+  for (auto begin = plain.begin(); (begin = std::find_if(begin, plain.end(), is_in_name)) != plain.end();) {
+    const std::string_view word(begin, std::find_if_not(begin, plain.end(), is_in_name));
+    const bool is_name = !test_output::IsDigit(word[0]) && std::ranges::any_of(word, test_output::IsDigit);
+    if (is_name && output.find(word) == std::string_view::npos) return false;
+    begin += std::ssize(word);
+  }
+  const std::string wanted = masked(text);
+  return std::ranges::any_of(wanted, absl::ascii_isalpha) && HasText(masked(output), wanted);
 }
 
 }  // namespace gyre

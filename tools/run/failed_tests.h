@@ -23,8 +23,9 @@ struct FailedTests {
   // One for each name, as in TestFailure.
   std::vector<std::string> assertions = {};
   std::vector<std::string> signatures = {};
-  bool has_wanted_text = false;  // the output has TrialRequest::wanted_text
-  std::string unfinished = {};   // the name with TestFailure::is_unfinished, if any
+  bool has_wanted_text = false;   // the output has TrialRequest::wanted_text
+  std::string unfinished = {};    // the name with TestFailure::is_unfinished, if any
+  bool has_similar_text = false;  // the output has that text with other values
 };
 
 // `program` is the command that printed the results.
@@ -36,6 +37,8 @@ FailedTests FailedTestsFromJson(const Json& json);
 
 // Ignores colors and whitespace, which a log of CI may have changed.
 bool HasText(std::string_view output, std::string_view text);
+// The same without values, such as a duration or a port. A name with a digit, such as test_case2, is not a value.
+bool HasSimilarText(std::string_view output, std::string_view text);
 
 // The kind of the finding that a test command has run no test.
 inline constexpr char kNoTests[] = "no-tests";

@@ -179,6 +179,8 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   for (const Anomaly& anomaly : result->anomalies) objects.push_back(ObjectOf(anomaly));
   result->failed_tests.has_wanted_text =
       !request.wanted_text.empty() && HasText(result->command_output, request.wanted_text);
+  result->failed_tests.has_similar_text =
+      !request.wanted_text.empty() && HasSimilarText(result->command_output, request.wanted_text);
   const RunSummary summary = Summarize(config, *result);
   const auto is_unknown = [](const Op& op) { return op.type == OpType::kInfo && op.process != kNemesis; };
   const bool has_details = request.wants_details && (request.only_for == nullptr || request.only_for->IsIn(summary));

@@ -136,7 +136,7 @@ int CopyFiles(NodeState& node, const std::string& from, const std::string& to) {
   } else {
     std::error_code failure;
     std::filesystem::copy_symlink(from, to, failure);
-    error = failure ? EXDEV : 0;
+    error = S_ISLNK(status.st_mode) ? failure.value() : EXDEV;
   }
   if (error == 0) PassIdentity(node, status, to);
   return error;

@@ -40,7 +40,7 @@ class UnwatchedDirectory {
   const std::string path_;
 };
 
-// What must stay the same. With kContent, the file may be touched or written again with the same bytes.
+// The part of a file that must not change. With kContent, it may be touched, or written again with the same bytes.
 enum class InputIdentity : uint8_t { kStatus, kContent };
 // A run has read the file, so any change since the start of the watch ends the command.
 void NoteInput(const std::string& path, const struct stat& status, InputIdentity identity = InputIdentity::kContent);
@@ -48,7 +48,7 @@ void NoteInput(const std::string& path, const struct stat& status, InputIdentity
 void NoteMissingInput(const std::string& path);
 // Compares all those files with their first state. Waits for a file that is being written.
 void CheckInputs();
-// One that was written again after that real time, so that a run may have read a part of it; empty if there is none.
+// An input that was written again after that real time, so that a run may have read a part of it; empty if none was.
 // Call CheckInputs first.
 std::string RewrittenInput(const timespec& since);
 // Whether a run that began at `start` has such a file. If files keep changing, they count as changed in the end.

@@ -14,6 +14,7 @@
 #include "sim/base/input_watch.h"
 #include "sim/base/project.h"
 #include "sim/host/files/mount_plan.h"
+#include "sim/host/files/project_scan.h"
 
 namespace gyre {
 namespace {
@@ -62,7 +63,7 @@ std::string HashOfInput(const std::string& path) {
   absl::StatusOr<std::vector<std::string>> names = ListDirectory(path);
   if (!names.ok()) return "";
   // Caches, and the files of editors and of git, differ between two checkouts.
-  std::erase_if(*names, [](const std::string& name) { return name.starts_with('.') || name == "__pycache__"; });
+  std::erase_if(*names, [](const std::string& name) { return name.starts_with('.') || name == kPythonCacheName; });
   return DigestOf(absl::StrJoin(*names, "/")).Hex();
 }
 
@@ -97,7 +98,7 @@ std::map<std::string, std::string> ListingsOf(const std::set<std::string>& opene
     } else {
       names = ListDirectory(path).value_or(names);
     }
-    std::erase_if(names, [](const std::string& name) { return name == "." || name == ".." || name == "__pycache__"; });
+    std::erase_if(names, [](const std::string& name) { return name == "." || name == ".." || name == kPythonCacheName; });
     listings["." + path.substr(project.size())] = DigestOf(absl::StrJoin(names, "/")).Hex().substr(0, 8);
   }
   return listings;

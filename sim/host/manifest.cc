@@ -98,7 +98,8 @@ std::map<std::string, std::string> ListingsOf(const std::set<std::string>& opene
     } else {
       names = ListDirectory(path).value_or(names);
     }
-    std::erase_if(names, [](const std::string& name) { return name == "." || name == ".." || name == kPythonCacheName; });
+    std::erase_if(names,
+                  [](const std::string& name) { return name == "." || name == ".." || name == kPythonCacheName; });
     listings["." + path.substr(project.size())] = DigestOf(absl::StrJoin(names, "/")).Hex().substr(0, 8);
   }
   return listings;

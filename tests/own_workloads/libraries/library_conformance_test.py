@@ -243,17 +243,34 @@ class WithAssert(Conformance):
         self.assertEqual(self.start_model()[1](check({"f": "asserted"}))["violation"]["message"], "asserted")
 
 
+class WithGuideExample(Conformance):
+    """A subclass has `example`, the name of its file in the guide's table."""
+
+    def test_the_guides_serial_example_finds_the_race(self):
+        directory = shutil.copytree(ROOT / "docs/guides/your-own-workload", self.scratch / "guide")
+        row = next(line for line in (directory / "README.md").read_text().splitlines() if f"]({self.example}) |" in line)
+        build, workload = (cell.strip(" `") for cell in row.split("|")[-3:-1])
+        subprocess.run(["sh", "-c", build], cwd=directory, env={**os.environ, "GOCACHE": self.scratch / "cache"}, check=True)
+        sweep = f"{GYRE} sweep -w {workload} --service app=./wallets.py --time-limit 2 --seeds 1-5 --stop-after 1 --jobs 1"
+        done = subprocess.run(["sh", "-c", f"{sweep} --doublecheck-ratio 0"], cwd=directory, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, check=False)
+        self.assertEqual(done.returncode, 1, done.stdout)
+        self.assertIn("no-serial-order", done.stdout)
+
+
 class Python(WithAssert, unittest.TestCase):
     tool, build, command = sys.executable, "", f"{sys.executable} workload_probe.py"
     tickets = f"{sys.executable} tickets.py"
 
 
-class Go(Conformance, unittest.TestCase):
+class Go(WithGuideExample, unittest.TestCase):
+    example = "coins.go"
     tool, command, tickets = "go", "./probe", "./tickets"
     build = "for name in probe tickets; do GOCACHE=$PWD/cache go build -o $name $name.go gyre.go; done"
 
 
-class Java(WithAssert, unittest.TestCase):
+class Java(WithAssert, WithGuideExample, unittest.TestCase):
+    example = "Coins.java"
     tool, build = "javac", "javac -J-XX:TieredStopAtLevel=1 -Xlint:all -Werror -d classes Gyre.java Probe.java Seats.java Tickets.java"
     command = "java -XX:TieredStopAtLevel=1 -cp classes Probe"
     tickets = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp classes Tickets"
@@ -264,7 +281,8 @@ class Java(WithAssert, unittest.TestCase):
         self.assertIn("checkFinal", program.stderr.read())
 
 
-class Rust(Conformance, unittest.TestCase):
+class Rust(WithGuideExample, unittest.TestCase):
+    example = "coins.rs"
     tool, command, tickets = "rustc", "./probe", "./tickets"
     build = """rustc --edition 2021 -D warnings --crate-type lib gyre.rs
                rustc --edition 2021 -D warnings --extern gyre=libgyre.rlib probe.rs
@@ -275,7 +293,8 @@ class Rust(Conformance, unittest.TestCase):
 TSC = "tsc --strict --target es2022 --module nodenext --typeRoots none --skipDefaultLibCheck probe.ts seats.ts tickets.ts"
 
 
-class CommonJs(Conformance, unittest.TestCase):
+class CommonJs(WithGuideExample, unittest.TestCase):
+    example = "coins.js"
     tool, build, command = "tsc", f"""echo '{{"type": "commonjs"}}' >package.json; {TSC}""", "node probe.js"
     tickets = "node tickets.js"
 

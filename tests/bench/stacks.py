@@ -19,7 +19,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 REDIS = 'service.db = "redis-server --port 7000 --protected-mode no --appendonly yes"'
 POSTGRES = """setup.db = "initdb -U app --wal-segsize=1 --no-sync --locale=C data"
-service.db = "postgres -D data -p 7000 -h * -k /tmp -c shared_buffers=8MB -c hba_file=hba.conf"
+service.db = "postgres -D data -p 7000 -h '*' -k /tmp -c shared_buffers=8MB -c hba_file=hba.conf"
 files = ["hba.conf"]"""
 SERVERS = {"graphile-worker": POSTGRES, "pg-boss": POSTGRES, "postgres": POSTGRES, "mqtt": 'service.db = "mosquitto -c broker.conf"'}
 FILES = {"hba.conf": "host all all all trust\n", "broker.conf": "listener 7000\nallow_anonymous true\nuser root\n"}

@@ -1,7 +1,7 @@
 // The fields in which two masked outcomes differ (masks.h). Pure.
 #pragma once
 
-#include "checkers/serial/masks.h"
+#include "checkers/serial/tokens.h"
 
 namespace gyre {
 

@@ -1,263 +1,214 @@
 #include "checkers/serial/masks.h"
 
 #include <algorithm>
+#include <array>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 
 namespace gyre {
 namespace {
 
-// None of these occurs in a UUID, in base64 before its padding, or in a timestamp without spaces.
-constexpr char kWordSeparators[] = " \t\r\n\"',;<>()[]{}&?=";
-constexpr uint64_t kWordsPerItem = uint64_t{1} << 32;
-
-std::string WithoutKey(const std::string& text, const KeyRun& run) {
-  return absl::StrReplaceAll(text, {{run.key, "$key"}});
+// The digits of a text make a number that grows with it, as in "INV-0007" or "2031-05-17T09:30:00.25Z".
+long double NumberInToken(const std::string& text) {
+  long double number = 0;
+  long double unit = 1;
+  bool is_fraction = false;
+  for (const char c : text) {
+    is_fraction = is_fraction || (c == '.' && number > 0);
+    if (!absl::ascii_isdigit(static_cast<unsigned char>(c))) continue;
+    (is_fraction ? unit : number) *= is_fraction ? 0.1L : 10;
+    number += unit * (c - '0');
+  }
+  return number;
 }
 
-// Whether the last word of "look.orders.productId" or "expires_in" is one of `words`.
-bool EndsWithWord(const std::string& field, std::initializer_list<std::string_view> words) {
-  const std::string lower = absl::AsciiStrToLower(field);
-  return field.find('.') != std::string::npos && std::ranges::any_of(words, [&](std::string_view word) {
-           const size_t start = field.size() - word.size();
-           return lower.ends_with(word) && (!absl::ascii_isalpha(static_cast<unsigned char>(field[start - 1])) ||
-                                            absl::ascii_isupper(static_cast<unsigned char>(field[start])));
-         });
-}
-
-bool NamesId(const std::string& field) { return EndsWithWord(field, {"id", "ids", "pk", "uid", "uuid"}); }
-
-// '0' in `pattern` matches any digit.
-bool HasDigitPattern(std::string_view text, std::string_view pattern) {
-  const auto matches = [](char c, char wanted) { return wanted == '0' ? c >= '0' && c <= '9' : c == wanted; };
-  return std::search(text.begin(), text.end(), pattern.begin(), pattern.end(), matches) != text.end();
-}
-
-bool IsUuid(const Json& value) {
-  return value.is_string() && value.AsString().size() == 36 && std::ranges::count(value.AsString(), '-') == 4;
-}
-
-// A Unix time between 2001 and 2128 may count seconds, milliseconds, microseconds or nanoseconds.
-bool IsTimestamp(const Json& value) {
-  if (value.is_string())
-    return HasDigitPattern(value.AsString(), "0000-00-00") || HasDigitPattern(value.AsString(), "0:00");
-  double number = value.kind() == Json::Kind::kBigInteger ? 0 : value.AsDouble();
-  for (int i = 0; i < 3 && number > 5e9; ++i) number /= 1000;
-  return number >= 1e9 && number <= 5e9;
-}
-
-std::string TokenText(const Json& value) { return value.is_string() ? value.AsString() : value.Dump(); }
-
-void NoteOwner(const KeyRun& run, auto key, auto* owners) {
-  const KeyRun*& owner = owners->try_emplace(std::move(key), &run).first->second;
-  if (owner != &run) owner = nullptr;
-}
-
-TrialCalls AllCallsOf(const KeyRun& run) {
-  TrialCalls calls = WithCalls({}, run.steps);
-  for (const Observation& each : run.observations) calls = WithCalls(std::move(calls), each.calls);
-  return calls;
+TrialCalls StepsAndLastObservation(const KeyRun& run) {
+  return WithCalls(WithCalls({}, run.steps), run.observations.back().calls);
 }
 
 }  // namespace
 
-TrialCalls WithCalls(TrialCalls calls, const std::vector<TrialCall>& more) {
-  for (const TrialCall& call : more) calls.push_back(&call);
-  return calls;
-}
-
-TrialMasks::TrialMasks(const SerialTrial& trial, const SerialOptions* options) : options_(*options) {
-  for (const KeyRun& run : trial.runs) {
-    for (const TrialCall* call : AllCallsOf(run)) CountNames(call->value, run);
-  }
-  // An argument that differs between runs came from a result, and may be a time of the server.
-  for (size_t i = 0; trial.runs.size() > 1 && i < std::min(trial.runs[0].steps.size(), trial.runs[1].steps.size());
-       ++i) {
-    const auto text = [&](const KeyRun& run) { return WithoutKey(run.steps[i].arguments.Dump(), run); };
-    if (text(trial.runs[0]) == text(trial.runs[1])) arguments_ += text(trial.runs[0]);
-  }
-  LearnFields(trial);
-  for (const KeyRun& run : trial.runs) {
-    const auto count = [&](const Token& token) {
-      if (varying_.contains(token.field))
-        NoteOwner(run, TokenId(token.field, token.position, TokenText(token.value)), &tokens_);
-      return token.value;
-    };
-    for (const TrialCall* call : AllCallsOf(run)) MappedCall(*call, run, count);
-  }
-  LearnKinds(trial);
-}
-
-void TrialMasks::CountNames(const Json& value, const KeyRun& run) {
-  for (size_t i = 0; value.is_array() && i < value.AsArray().size(); ++i) CountNames(value.AsArray()[i], run);
-  if (!value.is_object()) return;
-  for (const auto& [name, field] : value.AsObject()) {
-    NoteOwner(run, WithoutKey(name, run), &names_);
-    CountNames(field, run);
-  }
-}
-
-void TrialMasks::LearnFields(const SerialTrial& trial) {
-  const auto last_calls = [](const KeyRun& run) {
-    return WithCalls(WithCalls({}, run.steps), run.observations.back().calls);
-  };
-  std::map<std::string, const KeyRun*> first_of_order;
-  for (const KeyRun& run : trial.runs) {
-    for (size_t i = 1; i < run.observations.size() && &run == trial.runs.data(); ++i) {
-      const std::vector<TrialCall>& before = run.observations[i - 1].calls;
-      const std::vector<TrialCall>& after = run.observations[i].calls;
-      if (before.back().to == after[0].from)
-        AddDifferentFields(run, WithCalls({}, before), run, WithCalls({}, after), &volatile_);
+TrialMasks::TrialMasks(const SerialTrial* trial, const SerialOptions* options, const KnownValues* known)
+    : trial_(*trial),
+      known_(*known),
+      tokens_(*trial, options),
+      times_(known->times),
+      fresh_fields_(known->fresh_fields) {
+  std::map<std::string, std::vector<size_t>> serial;  // by order, and by which steps have succeeded
+  for (size_t i = 0; i < trial_.runs.size(); ++i) {
+    const KeyRun& run = trial_.runs[i];
+    std::string kind = run.order;
+    for (const TrialCall& step : run.steps) kind += step.outcome == OpType::kOk ? '+' : '-';
+    if (run.mode == RunMode::kSerial && !run.observations.empty()) serial[kind].push_back(i);
+    for (const TrialCall* call : AllCallsOf(run)) {
+      for (const ResultToken& token : tokens_.Of(*call, run))
+        places_[token.place].uses[token.text()].push_back({i, call->to - call->from, NumberInToken(token.text())});
     }
-    if (run.mode != RunMode::kSerial || run.observations.empty()) continue;
-    const KeyRun& first = *first_of_order.try_emplace(run.order, &run).first->second;
-    AddDifferentFields(first, last_calls(first), run, last_calls(run), &varying_);
+  }
+  if (!trial_.runs.empty()) LearnIdleChanges(trial_.runs[0]);
+  for (const auto& [kind, runs] : serial) LearnFreshValues(runs);
+  for (auto& [name, place] : places_) {
+    place.is_duration = FollowsLengthOfCall(place);
+    if (place.is_fresh) LearnGrowth(name, &place);
   }
 }
 
-void TrialMasks::LearnKinds(const SerialTrial& trial) {
-  const auto learn = [&](const Token& token) {
-    if (const Kind kind = KindByForm(token); kind != Kind::kPlain) {
-      Kind& known = kinds_.try_emplace({token.field, token.position}, kind).first->second;
-      if (known != kind) known = Kind::kOpaque;
-    }
-    return token.value;
-  };
-  for (const KeyRun& run : trial.runs) {
-    for (const TrialCall* call : AllCallsOf(run)) MappedCall(*call, run, learn);
-  }
-}
-
-void TrialMasks::AddDifferentFields(const KeyRun& a, const TrialCalls& of_a, const KeyRun& b, const TrialCalls& of_b,
-                                    std::set<std::string>* fields) const {
-  const auto tokens_of = [&](const TrialCall& call, const KeyRun& run) {
-    std::map<std::string, std::multiset<std::string>> tokens;
-    MappedCall(call, run, [&](const Token& token) {
-      tokens[token.field].insert(TokenText(token.value));
-      return token.value;
-    });
-    return tokens;
-  };
+// For each field of a call in which a value has replaced another: the values that have gone, and those that have come.
+TrialMasks::Changes TrialMasks::ChangesOf(const KeyRun& a, const TrialCalls& of_a, const KeyRun& b,
+                                          const TrialCalls& of_b) const {
+  Changes changes;
   for (size_t i = 0; i < std::min(of_a.size(), of_b.size()); ++i) {
-    const auto others = tokens_of(*of_b[i], b);
-    for (const auto& [field, tokens] : tokens_of(*of_a[i], a)) {
-      if (others.contains(field) && others.at(field) != tokens) fields->insert(field);
+    std::multimap<std::pair<std::string, std::string>, ResultToken> gone;
+    std::map<std::string, Changes::value_type> fields;
+    for (const ResultToken& token : tokens_.Of(*of_a[i], a)) gone.insert({{token.place.field, token.text()}, token});
+    for (const ResultToken& token : tokens_.Of(*of_b[i], b)) {
+      if (gone.extract({token.place.field, token.text()}).empty()) fields[token.place.field].second.push_back(token);
+    }
+    for (const auto& [name, token] : gone) fields[name.first].first.push_back(token);
+    for (auto& [field, change] : fields) {
+      if (!change.first.empty() && !change.second.empty()) changes.push_back(std::move(change));
+    }
+  }
+  return changes;
+}
+
+// A worker changes a key too, but it finishes. So a wait counts only if the key had been idle for as long before.
+void TrialMasks::LearnIdleChanges(const KeyRun& run) {
+  for (size_t i = 1; i < run.observations.size(); ++i) {
+    const Observation& before = run.observations[i - 1];
+    const Observation& after = run.observations[i];
+    if (before.steps != after.steps || before.calls.empty() || after.calls.empty()) continue;
+    const Instant idle_since = run.steps.empty() ? run.observations[0].calls[0].from : run.steps.back().to;
+    if (after.calls[0].from - before.calls.back().to > before.calls.back().to - idle_since) continue;
+    for (const auto& [gone, come] : ChangesOf(run, WithCalls({}, before.calls), run, WithCalls({}, after.calls))) {
+      for (const ResultToken& token : come) times_.insert(token.place);
     }
   }
 }
 
-Json TrialMasks::MappedCall(const TrialCall& call, const KeyRun& run, Replace replace) const {
-  if (IsError(call)) return "<error>";
-  if (std::ranges::count(options_.ignore, call.f) > 0) return "<ignored>";
-  return call.outcome == OpType::kOk ? Mapped(call.value, call.f, 0, run, replace) : "<refused>";
-}
-
-Json TrialMasks::Mapped(const Json& value, const std::string& field, uint64_t position, const KeyRun& run,
-                        Replace replace) const {
-  if (value.is_number()) return replace({field, position, value});
-  if (value.is_object()) return MappedObject(value, field, run, replace);
-  if (value.is_array()) {
-    Json::Array items;
-    for (const Json& item : value.AsArray())
-      items.push_back(Mapped(item, field, items.size() * kWordsPerItem, run, replace));
-    std::ranges::sort(items, JsonLess());
-    return items;
+void TrialMasks::LearnFreshValues(const std::vector<size_t>& equal_runs) {
+  std::set<TokenPlace> fresh;
+  const auto uses = [&](const ResultToken& token) -> auto& { return places_.at(token.place).uses.at(token.text()); };
+  for (size_t i = 1; i < equal_runs.size(); ++i) {
+    const KeyRun& a = trial_.runs[equal_runs[i - 1]];
+    const KeyRun& b = trial_.runs[equal_runs[i]];
+    for (auto& [gone, come] : ChangesOf(a, StepsAndLastObservation(a), b, StepsAndLastObservation(b))) {
+      std::erase_if(gone, [&](const ResultToken& token) { return uses(token).back().run >= equal_runs[i]; });
+      std::erase_if(come, [&](const ResultToken& token) {
+        const auto is_earlier = [&](const Use& use) {
+          return use.run <= equal_runs[i - 1] && trial_.runs[use.run].mode != RunMode::kLate;
+        };
+        return std::ranges::any_of(uses(token), is_earlier) || known_.seen.contains({token.place, token.text()});
+      });
+      if (gone.empty() || come.empty()) continue;
+      for (const ResultToken& token : gone) fresh.insert(token.place);
+      for (const ResultToken& token : come) fresh.insert(token.place);
+    }
   }
-  if (!value.is_string()) return value;
-  const std::string text = WithoutKey(value.AsString(), run);
-  std::string mapped;
-  for (size_t at = 0; at < text.size();) {
-    const size_t end = std::min(text.find_first_of(kWordSeparators, at), text.size());
-    if (end > at) mapped += replace({field, position++, text.substr(at, end - at)}).AsString();
-    mapped += text.substr(end, 1);
-    at = end + 1;
+  for (const TokenPlace& name : fresh) {
+    Place& place = places_.at(name);
+    place.is_fresh = true;
+    fresh_fields_.insert(name.field);
+    for (const auto& value : place.uses) {
+      const auto has_it = [&](size_t run) { return std::ranges::count(value.second, run, &Use::run) > 0; };
+      if (std::ranges::all_of(equal_runs, has_it)) place.constants.insert(value.first);
+    }
   }
-  return mapped;
 }
 
-// The names of an object may be ids too.
-Json TrialMasks::MappedObject(const Json& object, const std::string& field, const KeyRun& run, Replace replace) const {
-  Json::Array members;
-  for (const auto& [given, value] : object.AsObject()) {
-    const std::string name = WithoutKey(given, run);
-    const std::string own = Concat(field, ".", name);
-    const auto is_ignored = [&](const std::string& each) { return own == each || own.ends_with(Concat(".", each)); };
-    if (std::ranges::any_of(options_.ignore, is_ignored)) continue;
-    const bool may_be_id = names_.at(name) != nullptr || std::ranges::all_of(name, absl::ascii_isdigit);
-    members.emplace_back(Json::Array{may_be_id ? Mapped(name, field + ".(name)", 0, run, replace) : name,
-                                     Mapped(value, may_be_id ? field + ".*" : own, 0, run, replace)});
+// A counter makes the same step from one run to the next, however much time lies between them.
+void TrialMasks::LearnGrowth(const TokenPlace& name, Place* place) {
+  std::map<size_t, std::pair<long double, long double>> ranges;  // by run
+  for (const auto& [text, uses] : place->uses) {
+    for (const Use& use : uses) {
+      if (place->constants.contains(text) || trial_.runs[use.run].mode == RunMode::kLate) continue;
+      auto& [least, most] = ranges.try_emplace(use.run, use.number, use.number).first->second;
+      least = std::min(least, use.number);
+      most = std::max(most, use.number);
+    }
   }
-  std::ranges::sort(members, JsonLess());
-  Json::Object mapped;
-  std::map<std::string, size_t> uses;
-  for (Json& member : members) {
-    const std::string& name = member.AsArray()[0].AsString();
-    const size_t use = ++uses[name];
-    mapped.emplace_back(use == 1 ? name : Concat(name, " ", use), std::move(member.AsArray()[1]));
+  if (!std::ranges::is_sorted(ranges, {}, [](const auto& each) { return each.second.first; })) return;
+  place->kind = IdKind::kGrowing;
+  std::map<Duration, long double> growth;  // by the time between two serial runs
+  for (const auto& [i, range] : ranges) {
+    if (!ranges.contains(i + 1)) continue;
+    const KeyRun& a = trial_.runs[i];
+    const KeyRun& b = trial_.runs[i + 1];
+    if (a.mode == RunMode::kSerial && b.mode == a.mode && a.order == trial_.runs[0].order && b.order == a.order)
+      growth[b.steps[0].from - a.steps.back().from] = ranges[i + 1].first - range.second;
   }
-  return mapped;
+  if (growth.empty() || growth.rbegin()->first < growth.begin()->first * 2) return;
+  const auto [less, more] = std::minmax(growth.begin()->second, growth.rbegin()->second);
+  if (less >= 0 && more > less * 1.5L) times_.insert(name);
+  if (less > 0) place->kind = IdKind::kCounter;
 }
 
-// A coarse time can be equal in two serial runs, so times are recognized by their form and by their names.
-bool TrialMasks::IsTime(const Token& token) const {
-  const bool is_duration =
-      token.value.is_number() && EndsWithWord(token.field, {"duration", "elapsed", "expires_in", "latency", "ms",
-                                                            "time", "took", "ttl", "uptime"});
-  return is_duration || (IsTimestamp(token.value) && !NamesId(token.field) &&
-                         arguments_.find(TokenText(token.value)) == std::string::npos);
+// A server may report how long a request took, in any unit from seconds to nanoseconds. An overlap makes that longer.
+bool TrialMasks::FollowsLengthOfCall(const Place& place) {
+  constexpr Duration kLeastGrowth = Milliseconds(10);  // a small count could pass for milliseconds
+  std::vector<Use> all;
+  for (const auto& [text, uses] : place.uses) all.insert(all.end(), uses.begin(), uses.end());
+  const Use longest = std::ranges::max(all, {}, &Use::length);
+  const long double least = std::ranges::min(all, {}, &Use::number).number;
+  if (longest.number < std::ranges::max(all, {}, &Use::number).number || longest.number < least * 2) return false;
+  return std::ranges::any_of(std::array{1e9L, 1e6L, 1e3L, 1.0L}, [&](long double ns) {
+    return (longest.number - least) * ns >= kLeastGrowth.ns() && longest.number * ns * 2 >= longest.length.ns() &&
+           std::ranges::all_of(all, [&](const Use& use) { return use.number * ns <= use.length.ns(); });
+  });
 }
 
-// A database may reuse the id of a deleted row.
-bool TrialMasks::IsId(const Token& token) const {
-  if (!varying_.contains(token.field)) return false;
-  return NamesId(token.field) || tokens_.at({token.field, token.position, TokenText(token.value)}) != nullptr;
-}
-
-TrialMasks::Kind TrialMasks::KindByForm(const Token& token) const {
-  if (volatile_.contains(token.field)) return Kind::kOpaque;
-  if (IsTime(token)) return Kind::kTime;
-  if (!IsId(token)) return Kind::kPlain;
-  if (IsUuid(token.value)) return Kind::kUuid;
-  // Two hashes or ETags may be equal only because they have the same time in them.
-  return NamesId(token.field) || token.value.is_int() ? Kind::kId : Kind::kOpaque;
-}
-
-Json TrialMasks::MaskOf(const Token& token) {
-  if (!IsTime(token) && !volatile_.contains(token.field)) return {};
-  masked_.insert(token.field);
-  return volatile_.contains(token.field) ? "<masked>" : "<time>";
+// The words of a text and the items of a list can move, so a value that only one run has is fresh in any position.
+bool TrialMasks::IsFresh(const ResultToken& token) const {
+  if (!fresh_fields_.contains(token.place.field)) return false;
+  const Place& place = places_.at(token.place);
+  const std::vector<Use>& uses = place.uses.at(token.text());
+  return place.is_fresh || uses[0].run == uses.back().run;
 }
 
 Json::Array TrialMasks::OutcomeWithIds(const KeyRun& run, const TrialCalls& calls) {
-  const auto replace = [&](const Token& token) {
-    const Json mask = MaskOf(token);
-    return mask.is_null() ? token.value : mask;
-  };
+  const auto replace = [&](const ResultToken& token) { return IsTime(token.place) ? Json("<time>") : token.value; };
   Json::Array outcome;
-  for (const TrialCall* call : calls) outcome.push_back(MappedCall(*call, run, replace));
+  for (const TrialCall* call : calls) outcome.push_back(tokens_.Mapped(*call, run, replace));
   return outcome;
 }
 
-Json::Array TrialMasks::Outcome(const KeyRun& run, const TrialCalls& calls) {
-  Json::Array outcome;
-  std::map<TokenId, size_t> first_call;
-  const auto replace = [&](const Token& token) -> Json {
-    if (KindByForm(token) == Kind::kPlain) return token.value;
-    masked_.insert(token.field);
-    const Kind kind = kinds_.at({token.field, token.position});
-    if (kind == Kind::kTime) return "<time>";
-    if (kind == Kind::kOpaque) return "<masked>";
-    const bool is_uuid = kind == Kind::kUuid;
-    // The counters of two tables can be equal by coincidence.
-    const uint64_t position = is_uuid || NamesId(token.field) ? 0 : token.position;
-    const TokenId id(is_uuid ? "" : token.field, position, TokenText(token.value));
-    const size_t first = first_call.try_emplace(id, outcome.size()).first->second;
-    return first == outcome.size() ? "<new id>" : Concat("<id from step ", first + 1, ">");
+Json::Array TrialMasks::Outcome(const KeyRun& run, const TrialCalls& calls, IdKind named) {
+  using Id = std::pair<TokenPlace, std::string>;
+  // The counters of two tables can be equal by coincidence, but two random values cannot.
+  const auto id_of = [&](const ResultToken& token) -> Id {
+    const std::string text = token.text();
+    if (std::ranges::all_of(text, absl::ascii_isdigit)) return {token.place, text};
+    return {{places_.at(token.place).kind == IdKind::kOpaque ? "" : token.place.field}, text};
   };
-  for (const TrialCall* call : calls) outcome.push_back(MappedCall(*call, run, replace));
+  Json::Array outcome;
+  std::map<Id, size_t> first_call;
+  std::map<Id, size_t> counts;  // in the current call
+  const auto replace = [&](const ResultToken& token) -> Json {
+    if (places_.at(token.place).constants.contains(token.text())) return token.value;
+    if (!IsTime(token.place) && !IsFresh(token)) return token.value;
+    masked_.insert(token.place.field);
+    if (IsTime(token.place)) return "<time>";
+    if (places_.at(token.place).kind > named) return "<masked>";
+    const Id id = id_of(token);
+    const size_t first = first_call.try_emplace(id, outcome.size()).first->second;
+    if (first < outcome.size()) return Concat("<id from step ", first + 1, ">");
+    return counts[id] > 1 ? Concat("<new id, ", counts[id], " times>") : "<new id>";
+  };
+  for (const TrialCall* call : calls) {
+    counts.clear();
+    for (const ResultToken& token : tokens_.Of(*call, run)) ++counts[id_of(token)];
+    outcome.push_back(tokens_.Mapped(*call, run, replace));
+  }
   return outcome;
+}
+
+void TrialMasks::AddTo(KnownValues* known) const {
+  known->times = times_;
+  known->fresh_fields = fresh_fields_;
+  for (const auto& [name, place] : places_) {
+    for (const auto& [text, uses] : place.uses) known->seen.emplace(name, text);
+  }
 }
 
 }  // namespace gyre

@@ -1,77 +1,77 @@
-// TrialMasks: replaces the keys, ids and times in a trial's results, so that equal behavior gives equal values.
+// TrialMasks: replaces the ids and times in a trial's results, so that equal behavior gives equal values. Pure.
 //
-// A value is an id if its field differs between two equal serial runs, and no other run of the trial has that value. A
-// status or a count that differs at random soon repeats, so it stays visible. Texts are compared word by word.
-//
-// The form of a value suggests its kind, but a random number can look like a Unix time. So if the values at one place
-// of a field have different kinds, they all get the same mask.
+// Only the runs decide what a value is, and never its name or its form. A value is *fresh* if a later serial run has a
+// new value in its place, and the old one never returns. A status that differs at random soon returns, so it stays
+// visible. A fresh value is a time if it advances while no operation runs, and otherwise an id.
 #pragma once
 
 #include <map>
 #include <set>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
-#include "checkers/serial/options.h"
-#include "checkers/serial/trial.h"
+#include "checkers/serial/tokens.h"
 
 namespace gyre {
 
-using TrialCalls = std::vector<const TrialCall*>;
+// The evidence that two results must not share an id, from the strongest to the weakest.
+enum class IdKind : uint8_t {
+  kCounter,  // it grows with each run, and not during a wait
+  kGrowing,  // no wait has shown yet whether it is a counter or a time
+  kOpaque,   // a random value, or a hash that may have a time in it
+};
 
-// Appends the addresses of `more`.
-TrialCalls WithCalls(TrialCalls calls, const std::vector<TrialCall>& more);
+// Facts from the earlier trials of a run.
+struct KnownValues {
+  std::set<std::pair<TokenPlace, std::string>> seen;
+  std::set<TokenPlace> times;
+  std::set<std::string> fresh_fields;
+  std::set<std::string> cured;  // the kinds of refusal that have ended after a wait
+};
 
 class TrialMasks {
  public:
-  // `options` is borrowed.
-  TrialMasks(const SerialTrial& trial, const SerialOptions* options);
+  // All arguments are borrowed, and must not change.
+  TrialMasks(const SerialTrial* trial, const SerialOptions* options, const KnownValues* known);
 
-  // One value for each call, with sorted lists. An id is named by the first of these calls that has it.
-  Json::Array Outcome(const KeyRun& run, const TrialCalls& calls);
+  // One value for each call. An id up to the kind `named` is named by the first of these calls that has it.
+  Json::Array Outcome(const KeyRun& run, const TrialCalls& calls, IdKind named);
   // The same with the real ids, to compare two observations of one key.
   Json::Array OutcomeWithIds(const KeyRun& run, const TrialCalls& calls);
   // The fields in which those two have replaced a value: "look.orders.id".
   const std::set<std::string>& masked() const { return masked_; }
+  void AddTo(KnownValues* known) const;
 
  private:
-  // A number, or one word of a text.
-  struct Token {
-    const std::string& field;
-    uint64_t position;  // in its text, and in the list around that
-    Json value;
+  struct Use {
+    size_t run = 0;
+    Duration length;  // of the call
+    long double number = 0;
   };
-  using Replace = absl::FunctionRef<Json(const Token&)>;
-  using TokenId = std::tuple<std::string, uint64_t, std::string>;
-  // kPlain is compared as it is. kOpaque is new for each key, but two requests may share it.
-  enum class Kind { kPlain, kTime, kId, kUuid, kOpaque };
+  struct Place {
+    std::map<std::string, std::vector<Use>> uses;  // of each value, in the order of the runs
+    std::set<std::string> constants = {};          // values that stay while others are fresh
+    bool is_fresh = false;
+    bool is_duration = false;
+    IdKind kind = IdKind::kOpaque;
+  };
+  using Changes = std::vector<std::pair<std::vector<ResultToken>, std::vector<ResultToken>>>;
 
-  Json Mapped(const Json& value, const std::string& field, uint64_t position, const KeyRun& run, Replace replace) const;
-  Json MappedObject(const Json& object, const std::string& field, const KeyRun& run, Replace replace) const;
-  Json MappedCall(const TrialCall& call, const KeyRun& run, Replace replace) const;
-  void CountNames(const Json& value, const KeyRun& run);
-  void AddDifferentFields(const KeyRun& a, const TrialCalls& of_a, const KeyRun& b, const TrialCalls& of_b,
-                          std::set<std::string>* fields) const;
-  void LearnFields(const SerialTrial& trial);
-  void LearnKinds(const SerialTrial& trial);
-  bool IsTime(const Token& token) const;
-  bool IsId(const Token& token) const;
-  Kind KindByForm(const Token& token) const;
-  // Null if the token is neither a time nor volatile.
-  Json MaskOf(const Token& token);
+  Changes ChangesOf(const KeyRun& a, const TrialCalls& of_a, const KeyRun& b, const TrialCalls& of_b) const;
+  void LearnIdleChanges(const KeyRun& run);
+  void LearnFreshValues(const std::vector<size_t>& equal_runs);
+  void LearnGrowth(const TokenPlace& name, Place* place);
+  bool IsFresh(const ResultToken& token) const;
+  bool IsTime(const TokenPlace& place) const { return times_.contains(place) || places_.at(place).is_duration; }
+  static bool FollowsLengthOfCall(const Place& place);
 
-  const SerialOptions& options_;
-  std::string arguments_;  // of all calls, as JSON
-  // The only run that has each name or token, or nullptr if there are several.
-  std::map<std::string, const KeyRun*> names_;
-  std::map<TokenId, const KeyRun*> tokens_;
-  // The kind of all tokens at a field and position that are not plain. It is kOpaque if their forms disagree.
-  std::map<std::pair<std::string, uint64_t>, Kind> kinds_;
-  std::set<std::string> varying_;   // between equal serial runs
-  std::set<std::string> volatile_;  // between two observations in a row
+  const SerialTrial& trial_;
+  const KnownValues& known_;
+  const TrialTokens tokens_;
+  std::map<TokenPlace, Place> places_;
+  std::set<TokenPlace> times_;
+  std::set<std::string> fresh_fields_;
   std::set<std::string> masked_;
 };
 

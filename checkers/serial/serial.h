@@ -2,50 +2,56 @@
 // order, and an interrupted operation must be whole or absent (docs/reference/serial.md). Pure.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "checkers/serial/masks.h"
-#include "checkers/verdict.h"
+#include "checkers/serial/trial_check.h"
 
 namespace gyre {
 
-// The generator also asks during a trial, to decide whether to wait or to add serial runs. Only the last observation
-// of each key counts.
-class TrialCheck {
+// Collects the results of the trials of a run. The generator has its own, so both know the same during a trial.
+class SerialJudge {
  public:
-  // Both are borrowed, and must not change.
-  TrialCheck(const SerialTrial* trial, const SerialOptions* options);
+  // `options` is borrowed.
+  explicit SerialJudge(const SerialOptions* options) : options_(*options) {}
 
-  // Whether there is a serial run of `order`, and all serial runs with the same order agree.
-  bool HasModel(std::string_view order);
-  // Whether the operations that `run` has invoked so far got the results of the first serial run.
-  bool BeginsAsUsual(const KeyRun& run);
-  // For a run that is compared with the serial ones.
-  std::optional<Anomaly> AnomalyOf(const KeyRun& run);
-  std::optional<Anomaly> FirstAnomaly();
-  // A change of the first key's observations while only other keys were used.
-  std::optional<Anomaly> Interference();
-  // The number of observed runs with that mode. Zero if the trial has no model.
-  int64_t CountChecked(RunMode mode);
-  const std::set<std::string>& masked() const { return masks_.masked(); }
+  // For a trial that has not been added. `trial` is borrowed.
+  TrialCheck Check(const SerialTrial* trial) const { return {trial, &options_, &known_}; }
+  void Add(const SerialTrial& trial);
+
+  // The fields in which serial runs of the added trials differ.
+  const std::set<std::string>& unstable() const { return unstable_; }
+  bool HasOverlapped(const std::string& f) const { return overlaps_.contains(f) && overlaps_.at(f) > 0; }
+  // Whether some run has ended in its prefix, because that operation did not succeed.
+  bool HasLostPrefixAt(const std::string& f) const { return spoiled_.contains(f); }
+  // At most one for each trial. A later trial can turn an anomaly into a doubt.
+  std::vector<Anomaly> Anomalies() const;
+  Verdict Result() const;
 
  private:
-  Json::Array Compare(const KeyRun& run, const TrialCalls& calls, const KeyRun& serial, const TrialCalls& expected);
-  Json::Array CompareSteps(const KeyRun& run, const KeyRun& serial, size_t count);
-  // nullopt: `order` lacks an operation that has succeeded.
-  std::optional<Json::Array> CompareAs(const KeyRun& run, std::string_view order, const KeyRun& serial);
-  std::optional<Anomaly> Disagreement(size_t count);
-  Json OrderOf(const KeyRun& serial, Json::Array differences) const;
-  Anomaly Report(std::string kind, const KeyRun& run, Json::Array orders) const;
-  bool IsCheckable();
+  struct Findings {
+    std::vector<Mismatch> mismatches;
+    std::set<std::string> unstable;  // with the fields that differ only by an error
+  };
 
-  const SerialTrial& trial_;
+  bool IsAnomaly(const Mismatch& mismatch, const Findings& findings) const;
+  void AddWalk(const SerialTrial& trial, TrialCheck* check);
+
   const SerialOptions& options_;
-  TrialMasks masks_;
-  std::vector<const KeyRun*> serial_;  // the observed serial runs
+  KnownValues known_;
+  std::set<std::string> unstable_;
+  std::vector<Findings> findings_;
+  std::optional<Anomaly> interference_;
+  std::optional<bool> has_effect_;           // on an observation; nullopt without a walk, as in a saved failure
+  std::map<std::string, int64_t> overlaps_;  // by operation
+  int64_t overlap_count_ = 0;
+  int64_t interruption_count_ = 0;
+  std::set<std::string> spoiled_;
+  std::set<std::string> masked_;
+  std::map<std::string, std::string> cured_;  // a refusal that ended after a wait, by operation
 };
 
 Verdict CheckSerial(const History& history, const SerialOptions& options);

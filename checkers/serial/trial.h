@@ -21,15 +21,19 @@ inline constexpr std::string_view kWalkTrial = "serial/walk";
 inline constexpr std::string_view kRaceTrial = "serial/race";
 inline constexpr std::string_view kFaultTrial = "serial/interrupt";
 inline constexpr std::string_view kEndOfTrial = "serial/end";
+inline constexpr std::string_view kRetryOfTrial = "serial/retry";  // the next call replaces the last one
 
 inline bool BeginsTrial(std::string_view f) { return f == kWalkTrial || f == kRaceTrial || f == kFaultTrial; }
-inline bool IsTrialMarker(std::string_view f) { return BeginsTrial(f) || f == kEndOfTrial; }
+inline bool IsTrialMarker(std::string_view f) { return BeginsTrial(f) || f == kEndOfTrial || f == kRetryOfTrial; }
 
 inline bool IsOfTrial(const Json& witness) { return witness.Find("orders") != nullptr; }
 
 enum class RunMode : char {
   kSerial = 's',
   kImmediate = 'i',  // serial, but without the wait between `a` and `b`
+  kLate = 'l',       // serial, with a long wait before one step
+  kSlowOperation = 'o',
+  kSlowWorker = 'q',
   kConcurrent = 'c',
   kInterrupted = 'f',
   kAfterFaults = 'r',
@@ -47,14 +51,19 @@ struct TrialCall {
   Instant from;
   Instant to = {};
   OpType outcome = OpType::kInfo;
-  Json value = {};  // the result or the error
+  Json value = {};    // the result or the error
+  Json refusal = {};  // of the attempt before, if this call is a retry
 };
 
 inline bool IsError(const TrialCall& call) { return call.outcome == OpType::kInfo; }
+inline bool IsCured(const TrialCall& call) { return call.outcome == OpType::kOk && !call.refusal.is_null(); }
+
+// The refusal without keys, ids and times.
+std::string KindOfRefusal(const Json& refusal);
 
 struct Observation {
   std::vector<TrialCall> calls;
-  size_t runs = 0;  // that had begun before
+  size_t steps = 0;  // of the whole trial, before this observation
 };
 
 struct KeyRun {
@@ -77,6 +86,9 @@ struct SerialTrial {
   std::vector<KeyRun> runs = {};
 };
 
+// The order of a concurrent run without its refused operations. REQUIRES: the run has all its steps.
+std::string AcceptedOrderOf(const KeyRun& run, const SerialTrial& trial);
+
 // Collects the trials of a history, one entry at a time.
 class TrialLog {
  public:
@@ -84,6 +96,9 @@ class TrialLog {
 
   void Add(const Op& op, uint32_t position);
   const std::vector<SerialTrial>& trials() const { return trials_; }
+  size_t calls() const { return calls_; }
+  // REQUIRES: a call has come after the last marker.
+  const TrialCall& last_call() const { return last_calls_->back(); }
 
  private:
   struct Place {
@@ -96,7 +111,11 @@ class TrialLog {
 
   const size_t calls_per_observation_;
   std::vector<SerialTrial> trials_;
-  std::map<ProcessId, Place> in_flight_;  // in the last trial
+  std::map<ProcessId, Place> in_flight_;          // in the last trial
+  std::vector<TrialCall>* last_calls_ = nullptr;  // those of the last invocation
+  size_t calls_ = 0;
+  size_t steps_ = 0;
+  Json refusal_;  // for the next call
 };
 
 }  // namespace gyre

@@ -79,7 +79,7 @@ void WriteExercise(const Coverage& coverage, Json* json) {
   if (!coverage.outages.empty()) json->Set("outages", Json::Object(coverage.outages.begin(), coverage.outages.end()));
   if (coverage.errors.count > 0) json->Set("errors_without_faults", ToJson(coverage.errors));
   if (!coverage.error_counts.empty()) json->Set("errors", ToJson(coverage.error_counts));
-  if (!coverage.masked.empty()) json->Set("masked", Json::Array(coverage.masked.begin(), coverage.masked.end()));
+  coverage.trials.AddTo(json);
   if (coverage.longest_wait > Duration()) json->Set("longest_wait_s", InSeconds(coverage.longest_wait));
   Json::Array failovers;
   for (const auto& [node, seen] : coverage.failovers) {
@@ -106,7 +106,7 @@ void ReadExercise(const Json& json, Coverage* coverage) {
   coverage->errors = ErrorsIn(json);
   for (const Json& row : ListIn(json, "errors"))
     coverage->error_counts[{TextIn(row, "node"), TextIn(row, "error")}] = CountIn(row, "count");
-  for (const Json& field : ListIn(json, "masked")) coverage->masked.insert(field.is_string() ? field.AsString() : "");
+  coverage->trials = TrialsIn(json);
   coverage->longest_wait = TimeIn(json, "longest_wait_s");
   for (const Json& row : ListIn(json, "failovers")) {
     coverage->failovers[TextIn(row, "node")] = {{CountIn(row, "while_dead"), CountIn(row, "served_while_dead")},
@@ -117,7 +117,33 @@ void ReadExercise(const Json& json, Coverage* coverage) {
   for (const auto& warning : warnings.AsObject()) coverage->warnings[warning.first] = TextIn(warnings, warning.first);
 }
 
+constexpr std::pair<const char*, std::set<std::string> TrialsSeen::*> kListsOfTrials[] = {
+    {"masked", &TrialsSeen::masked}, {"unstable", &TrialsSeen::unstable}, {"retried", &TrialsSeen::retried}};
+
 }  // namespace
+
+void TrialsSeen::Merge(const TrialsSeen& other) {
+  for (const auto& [f, count] : other.overlaps) overlaps[f] += count;
+  for (const auto& [name, list] : kListsOfTrials) (this->*list).insert((other.*list).begin(), (other.*list).end());
+}
+
+void TrialsSeen::AddTo(Json* object) const {
+  if (!overlaps.empty()) object->Set("overlaps", Json::Object(overlaps.begin(), overlaps.end()));
+  for (const auto& [name, list] : kListsOfTrials) {
+    if (!(this->*list).empty()) object->Set(name, Json::Array((this->*list).begin(), (this->*list).end()));
+  }
+}
+
+TrialsSeen TrialsIn(const Json& object) {
+  TrialsSeen seen;
+  if (const Json& overlaps = FieldIn(object, "overlaps"); overlaps.is_object()) {
+    for (const auto& each : overlaps.AsObject()) seen.overlaps[each.first] = CountIn(overlaps, each.first);
+  }
+  for (const auto& [name, list] : kListsOfTrials) {
+    for (const Json& item : ListIn(object, name)) (seen.*list).insert(item.is_string() ? item.AsString() : "");
+  }
+  return seen;
+}
 
 std::map<std::string, bool> ModelLinesFromJson(const Json& json) {
   std::map<std::string, bool> lines;

@@ -117,6 +117,20 @@ ErrorsSeen ErrorsIn(const Json& object);
 using ErrorCounts = std::map<std::pair<std::string, std::string>, uint64_t>;
 Json ToJson(const ErrorCounts& counts);
 
+// The results of the serial checker's trials, under the names that its verdict has for them.
+struct TrialsSeen {
+  std::map<std::string, uint64_t> overlaps = {};  // by operation
+  std::set<std::string> masked = {};              // the fields with ids or times
+  std::set<std::string> unstable = {};            // the fields in which equal serial runs differ
+  std::set<std::string> retried = {};             // "add: HTTP 429", for a refusal that ended after a wait
+
+  void Merge(const TrialsSeen& other);
+  // Sets the fields that are not empty.
+  void AddTo(Json* object) const;
+  bool operator==(const TrialsSeen& other) const = default;
+};
+TrialsSeen TrialsIn(const Json& object);
+
 struct Coverage {
   // The type of a message, and that of the next; sorted, each once.
   std::vector<std::pair<std::string, std::string>> pairs;
@@ -134,7 +148,7 @@ struct Coverage {
   std::map<std::string, bool> outages = {};  // the pairs of the plan (outage_plan.h): whether this run had each
   ErrorsSeen errors = {};
   ErrorCounts error_counts = {};
-  std::set<std::string> masked = {};  // the fields that the serial checker took for ids or times
+  TrialsSeen trials = {};
   std::map<std::string, FailoversSeen> failovers = {};  // by node
   std::map<std::string, std::string> warnings = {};     // of a valid run: one line for each kind of finding
 

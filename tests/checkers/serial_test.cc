@@ -9,48 +9,62 @@
 namespace gyre::serial_test {
 namespace {
 
-// `refs` has two values for each run: the field "ref" in the results of its two operations. The last run is concurrent.
-std::string AnomalyOfRefs(const char* refs) {
-  const Json::Array values = ParseJson(refs)->AsArray();
+// `refs` has two values for each run: the field "ref" in the results of its two operations. The first `serial` runs
+// are serial, with a long wait before the fourth. The other runs are concurrent, and their second operations begin
+// `gap` later.
+std::string AnomalyOfRefs(const std::string& refs, Duration gap, size_t serial) {
+  const Json::Array values = ParseJson("[" + refs + "]")->AsArray();
   SerialTrial trial = {.kind = std::string(kRaceTrial), .is_symmetric = true, .has_ended = true};
-  const auto call = [](const char* f, const Json& result) {
-    return TrialCall{.f = f, .arguments = {}, .from = {}, .outcome = OpType::kOk, .value = result};
+  const auto call = [](const char* f, const Json& result, Instant at) {
+    return TrialCall{.f = f, .arguments = {}, .from = at, .to = at, .outcome = OpType::kOk, .value = result};
   };
-  for (size_t i = 0; i < values.size(); i += 2) {
-    const RunMode mode = i + 2 < values.size() ? RunMode::kSerial : RunMode::kConcurrent;
-    KeyRun run = {TrialKey(0, i / 2, mode, "ab"), mode, "ab"};
-    for (const size_t k : {i, i + 1}) run.steps.push_back(call("add", Json::ObjectOf({{"ref", values[k]}})));
-    run.observations.push_back({{call("look", 2)}});
+  for (size_t i = 0; i < values.size() / 2; ++i) {
+    const RunMode mode = i < serial ? RunMode::kSerial : RunMode::kConcurrent;
+    const Instant start = Instant() + Seconds(static_cast<int64_t>(2 * i + (i < 3 ? 0 : 60)));
+    KeyRun run = {TrialKey(0, i, mode, "ab"), mode, "ab"};
+    run.steps = {call("add", Json::ObjectOf({{"ref", values[2 * i]}}), start),
+                 call("add", Json::ObjectOf({{"ref", values[2 * i + 1]}}), start + (i < serial ? Seconds(1) : gap))};
+    run.observations.push_back({{call("look", 2, start + Seconds(2))}});
     trial.runs.push_back(std::move(run));
   }
   const SerialOptions options;
-  const std::optional<Anomaly> anomaly = TrialCheck(&trial, &options).FirstAnomaly();
-  return anomaly.has_value() ? anomaly->kind : "";
+  SerialJudge judge(&options);
+  judge.Add(trial);
+  const Verdict verdict = judge.Result();
+  return verdict.doubt ? verdict.doubt->kind : verdict.anomalies.empty() ? "" : verdict.anomalies[0].kind;
 }
 
-TEST_CASE("serial: values that look like different kinds by coincidence") {
+TEST_CASE("serial: the runs decide what a value is, and not its form") {
+  const std::string random = R"("k", "z1", "b", "q7", "e", "a9", "w", "c3", "m", "x2", "d", "y5", )";
+  const std::string six_pairs = R"("f", "f", "g", "g", "h", "h", "i", "i", "j", "j", "l", "l")";
   const struct {
     const char* what;
-    const char* refs;
+    std::string refs;
     const char* anomaly;
+    Duration gap = {};
+    size_t serial = 4;
   } kCases[] = {
-      {"an id like a Unix time in a serial run", "[11, 12, 1700000000, 14, 15, 16]", ""},
-      {"an id like a Unix time in the concurrent run", "[11, 12, 13, 14, 15, 1700000000]", ""},
-      {"only one id unlike a Unix time", "[1700000001, 2700000002, 3700000003, 4000000004, 999, 1100000006]", ""},
-      {"a whole number among fractions", "[0.5, 1.5, 2.5, 3.5, 4, 5.5]", ""},
-      {"an id beyond 64 bits", "[11, 12, 13, 14, 15, 99999999999999999999]", ""},
-      {"a token like a clock time", R"(["k", "l", "m", "x1:23y", "o", "p"])", ""},
-      {"a token like a UUID", R"(["k", "l", "m", "n", "o", "aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee"])", ""},
-      {"two requests get one id", "[11, 12, 13, 14, 15, 15]", "no-serial-order"},
-      {"two requests get one id, next to a time",
-       "[[11, 1700000001], [12, 1700000002], [13, 1700000003], "
-       "[14, 1700000004], [15, 1700000005], [15, 1700000006]]",
+      {"a counter", "11, 12, 13, 14, 15, 16, 17, 18, 20, 19", ""},
+      {"a counter that two requests share", "11, 12, 13, 14, 15, 16, 17, 18, 19, 19", "no-serial-order"},
+      {"the same as text", R"("A-1", "A-2", "A-3", "A-4", "A-5", "A-6", "A-7", "A-8", "A-9", "A-9")",
        "no-serial-order"},
-      {"a constant instead of a time", "[1700000001, 0, 1700000002, 0, 0, 0]", "no-serial-order"},
+      {"a time that two requests share", "10, 11, 12, 13, 14, 15, 76, 77, 78, 78", ""},
+      {"a time in minutes", R"("0:01", "0:01", "0:01", "0:01", "0:01", "0:01", "0:02", "0:02", "0:03", "0:03")", ""},
+      {"a lost update of a number like a Unix time",
+       "1700000001, 1700000002, 1700000001, 1700000002, 1700000001, 1700000002, 1700000001, 1700000002, "
+       "1700000001, 1700000001",
+       "no-serial-order"},
+      {"a constant instead of a time", "10, 0, 12, 0, 14, 0, 76, 0, 0, 0", "no-serial-order"},
+      {"an id beyond 64 bits", "11, 12, 13, 14, 15, 16, 17, 18, 19, 99999999999999999999", ""},
+      {"a hash of the time of simultaneous requests", random + six_pairs, "", Duration(), 6},
+      {"a hash that is equal once", random + R"("f", "f")", "", Milliseconds(5), 6},
+      {"a random id that is shared again and again", random + six_pairs, "no-serial-order", Milliseconds(5), 6},
+      {"a random status that some serial run has", "200, 200, 200, 500, 200, 200, 200, 500, 200, 500", ""},
+      {"a random status that none has", "200, 200, 200, 500, 200, 200, 200, 500, 500, 500", "unconfirmed-difference"},
   };
   for (const auto& row : kCases) {
     CAPTURE(std::string(row.what));
-    CHECK(AnomalyOfRefs(row.refs) == row.anomaly);
+    CHECK(AnomalyOfRefs(row.refs, row.gap, row.serial) == row.anomaly);
   }
 }
 

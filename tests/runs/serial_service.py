@@ -1,57 +1,98 @@
 #!/usr/bin/env python3
 """A generated service and its workload. usage: serial_service.py node|workload NUMBER [FLAW]
 
-NUMBER decides the operations, and the ids and times in their results. The state of a key is one value in lin-kv.
-An operation is a compare-and-set, which either retries or refuses after a conflict.
+NUMBER decides the operations, the ids and times in their results, and whether the service has a login, a cache, a rate
+limit or a worker. The state of a key is one value in lin-kv. An operation is a compare-and-set, which either retries or
+refuses after a conflict.
 """
 
+import hashlib
 import json
 import random
 import sys
 import time
 import uuid
+from collections import Counter
 from typing import Any
 
 role, number, flaw = (*sys.argv[1:], "")[:3]
 design = random.Random(int(number))
-KINDS = {f"op{i}": design.choice(["add", "append", "claim", "toggle"]) for i in range(design.randint(1, 3))}
+KINDS = {f"op{i}": design.choice(["add", "append", "bill", "claim", "redeem", "toggle"]) for i in range(design.randint(1, 3))}
 SPLIT, REFUSES = design.choice(sorted(KINDS)), design.random() < 0.5
-serials = iter(range(1, 10**6))
-new_id: Any = design.choice([lambda: next(serials), lambda: str(uuid.uuid4()), lambda: f"row {random.getrandbits(64):x} is new"])
-now: Any = design.choice([time.time, lambda: int(time.time()), lambda: time.strftime("%Y-%m-%d %H:%M")])
+HAS_LOGIN, HAS_CACHE, HAS_LIMIT, HAS_WORKER = (design.random() < 0.3 for _ in range(4))
+# A workload must change some observation. The worker ships an order at its next tick, and `cancel` must come before.
+KINDS.update({"fill": "add"} if set(KINDS.values()) == {"redeem"} else {})
+KINDS.update({"order": "order", "cancel": "cancel"} if HAS_WORKER else {})
+KINDS.update({"login": "login"} if HAS_LOGIN else {})
+SUM, START = design.choice([("sum", 0), ("sum", 2_000_000_000), ("ttl", 10), ("time", 1_893_456_000_000)])
+TICK, LIMIT = design.choice([3, 5, 30]), design.choice([12, 40])
+serials = iter(range(int(time.time() * 100) % 10**7, 10**8))  # a restart must not repeat an id
+new_id: Any = design.choice([lambda: next(serials), lambda: str(uuid.uuid4()), lambda: f"row {random.getrandbits(64):x} is new",
+                             lambda: f"R-{next(serials):08}"])
+now: Any = design.choice([time.time, lambda: int(time.time()), lambda: time.strftime("%Y-%m-%d %H:%M"), lambda: int(time.time() * 1000),
+                          lambda: time.strftime("%a, %d %b %Y %H:%M:%S GMT"), lambda: hashlib.sha1(b"%.3f" % time.time()).hexdigest()])
 listing: Any = design.choice([lambda rows: random.sample(rows, len(rows)), lambda rows: {str(row["ref"]): row["seen"] for row in rows}])
+age: Any = design.choice([lambda seconds: 0, lambda seconds: 3600 - int(seconds), lambda seconds: f"{seconds // 60:.0f} minutes ago"])
+requests: Any = Counter()
+cache: Any = {}
+last_invoice = int(time.time() * 100) % 10**7
 
 
 def apply(kind: str, state: Any) -> Any:
     """Returns the result, or None for a refusal."""
-    if kind == "claim" and state["owner"] is not None:
+    hidden = state["hidden"]
+    if (HAS_LOGIN and kind != "login" and "login" not in hidden) or kind in hidden.keys() & {"claim", "order", "redeem"}:
+        return None
+    if kind == "cancel" and state["order"] != "open":
         return None
     ref = new_id()
-    state.update({"add": {"sum": state["sum"] + 3}, "append": {"rows": [*state["rows"], {"ref": ref, "seen": now()}]},
-                  "claim": {"owner": ref}, "toggle": {"on": not state["on"]}}[kind])
+    state.update({"add": {SUM: state[SUM] + 3}, "append": {"rows": [*state["rows"], {"ref": ref, "seen": now()}]},
+                  "bill": {"bills": state["bills"] + 1}, "cancel": {"order": "cancelled"}, "claim": {"owner": ref},
+                  "order": {"order": "open"}, "toggle": {"on": not state["on"]}}.get(kind, {}))
+    state["hidden"] = {kind: time.time(), **hidden}
     return {"ref": ref, "seen": now()}
+
+
+def look(key: str, state: Any) -> Any:
+    shown = {**state, "hidden": None, "rows": listing(state["rows"])}
+    if not HAS_CACHE or cache.get(key, (0,))[0] < time.time():
+        cache[key] = time.time() + 30, shown
+    since = time.time() - min(state["hidden"].values(), default=time.time())
+    return {**cache[key][1], "request": random.getrandbits(40), "age": age(since) if state["owner"] else None}
 
 
 def handle(request: Any) -> Any:
     """Yields requests to lin-kv, and returns the response."""
+    global last_invoice
     f, key = request["type"], "all" if flaw == "shared" else request["key"]
+    requests[time.time() // 60] += 1
+    if HAS_LIMIT and requests[time.time() // 60] > LIMIT:
+        return {"type": "error", "code": 11, "text": f"too many requests, try again in {60 - time.time() % 60:.0f}s"}
+    is_split = flaw == "split" and f == SPLIT
+    invoice = last_invoice + 1
     while True:
         old = (yield {"type": "read", "key": key}).get("value")
-        state = dict(old or {"sum": 0, "rows": [], "owner": None, "on": False})
+        state = dict(old or {SUM: START, "rows": [], "owner": None, "on": False, "bills": 0, "order": None, "hidden": {}})
+        if state["order"] == "open" and state["hidden"]["order"] // TICK < time.time() // TICK:
+            state["order"] = "shipped"
         if f == "look":
-            return {} if flaw == "blind" else {**state, "rows": listing(state["rows"]), "request": random.getrandbits(40)}
+            return {} if flaw == "blind" else look(key, state)
         result = apply(KINDS[f], state)
         if result is None:
             return {"type": "error", "code": 22}
         if flaw == "random":
             state["luck"] = random.choice([200, 500])
-        is_split = flaw == "split" and f == SPLIT
-        write: Any = {"type": "write", "value": state} if is_split else {"type": "cas", "from": old, "to": state, "create_if_not_exists": True}
+        # The only mistake of a split `bill` is the number of its invoice.
+        is_blind = is_split and KINDS[f] != "bill"
+        write: Any = {"type": "write", "value": state} if is_blind else {"type": "cas", "from": old, "to": state, "create_if_not_exists": True}
         if (yield {**write, "key": key})["type"] != "error":
             if flaw == "halves":
-                yield {"type": "write", "key": key, "value": {**state, "sum": state["sum"] + 1}}
+                yield {"type": "write", "key": key, "value": {**state, SUM: state[SUM] + 1}}
+            if KINDS[f] == "bill":
+                last_invoice = invoice if is_split else last_invoice + 1
+                result["invoice"] = f"INV-{last_invoice:08}"
             return result
-        if REFUSES or flaw == "error":
+        if (REFUSES and not is_split) or flaw == "error":
             return {"type": "error", "code": 13 if flaw == "error" else 30}
 
 

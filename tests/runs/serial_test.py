@@ -41,13 +41,36 @@ def flat(text):
 class Serial(runs.RunsTestCase):
     def setUp(self):
         super().setUp()
-        for path in f"{runs.HERE}/serial_service.py", f"{GUIDE}/gyre.py", f"{GUIDE}/coins.py", f"{GUIDE}/wallets.py":
+        for path in f"{runs.HERE}/serial_service.py", f"{runs.HERE}/serial_apps.py", f"{GUIDE}/gyre.py", f"{GUIDE}/coins.py", f"{GUIDE}/wallets.py":
             shutil.copy(path, self.scratch)
 
     def generated(self, number, flaw, *words, status, options=None):
         workload = f"./serial_service.py workload {number} {shlex.quote(json.dumps(options or {}))}"
         return self.gyre("test", "-w", workload, "--bin", "./serial_service.py", "--node-count", 1, "--time-limit", 6, "--seed", number,
                          *words, "--", "node", number, flaw, status=status)
+
+    def app(self, name, status, *others):
+        services = [word for each in ("app", *others) for word in ("--service", f"{each}=./serial_apps.py {each} {name}")]
+        return flat(self.gyre("sweep", "-w", f"./serial_apps.py workload {name}", *services, "--time-limit", 3, "--seeds", "1-1",
+                              "--doublecheck-ratio", 0, status=status).out)
+
+    def test_a_pass_names_an_operation_that_it_never_overlapped(self):
+        self.assertRegex(self.app("forbidden", 0), r"Overlaps: add [1-9]\d*, drop 0 .*Warning: No trial has overlapped drop")
+
+    def test_a_rate_limit_is_awaited_and_quoted(self):
+        out = self.app("limit", 0)
+        self.assertRegex(out, r"Overlaps: add [1-9]\d* .*accepted after a wait: .*HTTP Error 429")
+        self.assertNotIn("Warning", out)
+
+    def test_two_requests_must_not_both_pass_a_limit_for_their_key(self):
+        self.assertRegex(self.app("cooldown", 1), "Concurrent add and add .* instead of <refused>")
+
+    def test_the_duration_of_a_request_may_differ(self):
+        self.assertRegex(self.app("duration", 0), r"Masked as ids or times: add\.spent")
+
+    def test_a_job_that_overtakes_its_operation(self):
+        self.assertIn("add races with its own background work", self.app("early-job", 1, "db", "worker"))
+        self.app("late-job", 0, "db", "worker")
 
     def test_an_atomic_service_passes_and_a_split_operation_fails(self):
         for number in range(1, 201 if runs.ALL else 13):
@@ -66,12 +89,14 @@ class Serial(runs.RunsTestCase):
 
     def test_an_error_that_no_serial_order_has(self):
         out = flat(self.generated(1, "error", status=1).out)
-        self.assertRegex(out, r"concurrent-error: Concurrent op.*no serial order has: .*crash")
-        self.assertRegex(out, r"\d+ operations? got an error without any fault. The first was op\d: ")
+        self.assertRegex(out, r"concurrent-error: Concurrent .*no serial order has: .*crash")
+        self.assertRegex(out, r"\d+ operations? got an error without any fault. The first was \w+: ")
 
-    def test_a_random_status_is_not_an_id(self):
-        self.assertRegex(flat(self.generated(1, "random", status=1).out), r"look\.luck is ")
-        self.generated(1, "random", status=0, options={"ignore": ["luck"]})
+    def test_a_random_status_is_neither_an_id_nor_a_bug(self):
+        done = self.generated(1, "random", status=None)
+        self.assertRegex(flat(done.out), r"Equal serial runs differ in look\.luck|look\.luck is .* rare")
+        self.assertIn(done.status, (0, 2))
+        self.assertNotIn("luck", self.generated(1, "random", status=0, options={"ignore": ["luck"]}).out)
 
     def test_a_workload_that_checks_nothing_is_unknown(self):
         self.assertIn("on other keys have changed an observation: look.", flat(self.generated(1, "shared", status=2).out))
@@ -79,7 +104,7 @@ class Serial(runs.RunsTestCase):
 
     def test_a_partial_operation_and_its_exemption(self):
         self.assertIn("neither whole nor absent", flat(self.generated(2, "halves", "--nemesis", "kill", status=1).out))
-        done = self.generated(2, "none", "--nemesis", "kill", status=0, options={"exempt": ["op0", "op1", "op2"]})
+        done = self.generated(2, "none", "--nemesis", "kill", status=0, options={"exempt": ["op0", "op1", "op2", "fill", "order", "cancel"]})
         self.assertIn("none injected", done.out)
 
     def test_bad_options(self):

@@ -21,6 +21,7 @@
 #include "tools/explain/command_hints.h"
 #include "tools/explain/story/story.h"
 #include "tools/explain/sweep_exercise.h"
+#include "tools/explain/trials_text.h"
 #include "tools/explain/sweep_labels.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
@@ -179,6 +180,8 @@ std::string WarningsOfPass(const RunConfig& config, const RunResult& result, boo
     out += Concat("\n", Painted(Paint::kUnknown, "Warning:", colour), " ",
                   Indented(InWords(finding, WordingOf(config))), "\n");
   }
+  for (const std::string& warning : WarningsOfTrials(result.simulation.coverage.trials))
+    out += Concat("\n", Painted(Paint::kUnknown, "Warning:", colour), " ", warning, "\n");
   return out;
 }
 
@@ -408,7 +411,9 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
   for (const auto& [label, text] :
        {std::pair("operations", Operations(result, summary)), std::pair("clients", Clients(config, summary)),
         std::pair("errors", ErrorsText(summary.coverage.errors)), std::pair("checker", Checker(result)),
-        std::pair("masked", MaskedFieldsText(summary.coverage.masked)), std::pair("stable", StableLatencies(result)),
+        std::pair("overlaps", OverlapsText(summary.coverage.trials)),
+        std::pair("masked", ListInSummary(summary.coverage.trials.masked)),
+        std::pair("retried", RetriedText(summary.coverage.trials)), std::pair("stable", StableLatencies(result)),
         std::pair("assertions", AssertionsText(result)),
         std::pair("properties", result.properties ? CheckedEventsText(*result.properties) : ""),
         std::pair("labels", LabelsText(result.simulation.coverage.assertions, result.valid)),

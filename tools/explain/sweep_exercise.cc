@@ -11,6 +11,7 @@
 #include "tools/base/console.h"
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
+#include "tools/explain/trials_text.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/standard_faults.h"
 
@@ -81,11 +82,6 @@ std::string ErrorsText(const ErrorsSeen& errors) {
                                   errors.first, errors.logged.empty() ? "" : ". ", errors.logged));
 }
 
-std::string MaskedFieldsText(const std::set<std::string>& fields) {
-  constexpr size_t kMaskedColumns = 300;
-  return Shortened(EscapeForTerminal(absl::StrJoin(fields, ", ")), kMaskedColumns);
-}
-
 void SweepExercise::Expect(const RunConfig& config) {
   const std::vector<std::string>& faults = config.nemesis.faults;
   EpisodeConfig episodes;
@@ -123,7 +119,7 @@ void SweepExercise::Add(uint64_t seed, const Coverage& coverage) {
   }
   for (const auto& [place, ran] : coverage.model_lines) model_lines_[place] |= ran;
   for (const auto& [name, is_tried] : coverage.outages) outages_[name] |= is_tried;
-  masked_.insert(coverage.masked.begin(), coverage.masked.end());
+  trials_.Merge(coverage.trials);
   if (errors_.count == 0) {
     errors_ = {0, coverage.errors.first, coverage.errors.logged};
     seed_of_error_ = seed;
@@ -176,7 +172,11 @@ std::string SweepExercise::Text() const {
   }
   std::string text = Aligned(std::move(services), kMaxServiceRows) + Aligned(std::move(operations), kMaxOperationRows);
   text += ErrorLine();
-  if (!masked_.empty()) text += Concat("Masked as ids or times: ", MaskedFieldsText(masked_), "\n");
+  for (const auto& [label, line] : {std::pair("Overlaps: ", OverlapsText(trials_)),
+                                    {"Masked as ids or times: ", ListInSummary(trials_.masked)},
+                                    {"Refused, and accepted after a wait: ", RetriedText(trials_)}}) {
+    if (!line.empty()) text += Concat(label, line, "\n");
+  }
   if (ReplacedClients() > 0) text += Concat(ReplacedClientsText(ReplacedClients()), "\n");
   if (const std::vector<std::string> lines = UnreachedModelLines(); !lines.empty()) {
     text += Concat("\nlines of the model that no seed reached: ",
@@ -307,7 +307,7 @@ std::string SweepExercise::WarningOfKind(const std::string& kind) const {
 
 std::vector<std::string> SweepExercise::Warnings() const {
   constexpr uint64_t kMinAttempts = 10;
-  std::vector<std::string> warnings;
+  std::vector<std::string> warnings = WarningsOfTrials(trials_);
   for (const auto& [kind, seeds] : warnings_) warnings.push_back(WarningOfKind(kind));
   for (const auto& [node, seen] : failovers_) {
     if (seen.dead.attempts < kMinAttempts || seen.silent.attempts < kMinAttempts) continue;
@@ -350,18 +350,20 @@ Json SweepExercise::ToJson() const {
   const std::vector<std::string> lines = UnreachedModelLines();
   const std::vector<std::string> untried = UntriedOutages();
   const std::vector<std::string> left_out = options_.has_value() ? options_->left_out : std::vector<std::string>();
-  return Json::ObjectOf({{"seeds", seeds_},
-                         {"services", std::move(services)},
-                         {"operations", std::move(operations)},
-                         {"unreached_model_lines", Json::Array(lines.begin(), lines.end())},
-                         {"untried_outages", Json::Array(untried.begin(), untried.end())},
-                         {"planned_outages", outages_.size() - TriedPairs()},
-                         {"tried_pairs", TriedPairs()},
-                         {"faults_left_out", Json::Array(left_out.begin(), left_out.end())},
-                         {"errors_without_faults", errors_.count == 0 ? Json() : gyre::ToJson(errors_)},
-                         {"masked", Json::Array(masked_.begin(), masked_.end())},
-                         {"replaced_clients", ReplacedClients()},
-                         {"warning", warnings.empty() ? Json() : Json(absl::StrJoin(warnings, " "))}});
+  Json json = Json::ObjectOf({{"seeds", seeds_},
+                              {"services", std::move(services)},
+                              {"operations", std::move(operations)},
+                              {"unreached_model_lines", Json::Array(lines.begin(), lines.end())},
+                              {"untried_outages", Json::Array(untried.begin(), untried.end())},
+                              {"planned_outages", outages_.size() - TriedPairs()},
+                              {"tried_pairs", TriedPairs()},
+                              {"faults_left_out", Json::Array(left_out.begin(), left_out.end())},
+                              {"errors_without_faults", errors_.count == 0 ? Json() : gyre::ToJson(errors_)},
+                              {"masked", Json::Array(trials_.masked.begin(), trials_.masked.end())},
+                              {"replaced_clients", ReplacedClients()},
+                              {"warning", warnings.empty() ? Json() : Json(absl::StrJoin(warnings, " "))}});
+  trials_.AddTo(&json);
+  return json;
 }
 
 }  // namespace gyre

@@ -20,7 +20,6 @@ std::string ReplacedClientsText(uint64_t count);
 
 // "3 without any fault. The first: ...". Empty for none.
 std::string ErrorsText(const ErrorsSeen& errors);
-std::string MaskedFieldsText(const std::set<std::string>& fields);
 
 class SweepExercise {
  public:
@@ -85,7 +84,7 @@ class SweepExercise {
   std::map<std::string, WarnedSeeds> warnings_;  // by the kind of finding
   ErrorsSeen errors_;
   uint64_t seed_of_error_ = 0;
-  std::set<std::string> masked_;
+  TrialsSeen trials_;
   uint64_t waiting_seeds_ = 0;  // in which the scheduler waited long
   std::optional<Options> options_;
 };

@@ -159,6 +159,11 @@ Coverage CoverageOf(const RunConfig& config, const SimulationResult& simulation)
   coverage.operations = OperationsSeen(config, simulation.history);
   coverage.outcomes = OutcomesOf(config, simulation);
   coverage.error_counts = ErrorCountsOf(config, simulation.history);
+  coverage.trials.retried.clear();
+  for (std::string text : simulation.coverage.trials.retried) {
+    MaskerOf(config.secrets).Mask(&text);
+    coverage.trials.retried.insert(std::move(text));
+  }
   coverage.services = ServicesOf(config, simulation.coverage.services);
   return coverage;
 }

@@ -109,9 +109,7 @@ absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
   if (!verdict.ok()) return EscapedMistake(verdict.status());
   simulation->coverage.outages.merge(tried_faults_);
   const Json* part = verdict->details.Find("checker");
-  if (const Json* masked = (part == nullptr ? verdict->details : *part).Find("masked")) {
-    for (const Json& field : masked->AsArray()) simulation->coverage.masked.insert(field.AsString());
-  }
+  if (config_.has_trials) simulation->coverage.trials = TrialsIn(part == nullptr ? verdict->details : *part);
   if (!program_->description().has_model_lines) return verdict;
   const absl::StatusOr<Json> lines = program_->Ask(Json::ObjectOf({{"type", "model_lines"}}), "lines");
   if (!lines.ok()) return EscapedMistake(lines.status());

@@ -5,6 +5,7 @@
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/nemesis.h"
+#include "workloads/serial/experiments.h"
 #include "workloads/serial/trials.h"
 
 namespace gyre {
@@ -108,32 +109,21 @@ TrialStage::Task RepeatWhile(TrialStage* stage, const std::function<bool()>& is_
   };
 }
 
-TrialStage::Task ObserveRuns(TrialStage* stage, const std::function<bool(const KeyRun&)>& is_wanted) {
-  return [=] {
-    for (const KeyRun& run : stage->trial().runs) {
-      if (!run.observations.empty() && is_wanted(run)) stage->Do({stage->Observe(run.key)});
-    }
-  };
-}
-
-TrialStage::Task ObserveRuns(TrialStage* stage, RunMode mode) {
-  return ObserveRuns(stage, [mode](const KeyRun& run) { return run.mode == mode; });
-}
-
 TrialStage::Task AwaitRepair(TrialStage* stage) {
   return RepeatWhile(
-      stage, [stage] { return stage->Check().FirstAnomaly().has_value(); },
-      ObserveRuns(stage, [stage](const KeyRun& run) { return stage->Check().AnomalyOf(run).has_value(); }));
+      stage, [stage] { return HasSuspect(stage); },
+      ObserveRuns(stage, [stage](const KeyRun& run) { return stage->Check().IsSuspect(run); }));
 }
 
 // Each dead connection in a pool may fail one operation, so a run is repeated until it gets the usual results.
 void RunInterruptions(TrialStage* stage) {
   if (!stage->Check().HasModel("a") || !stage->Check().HasModel("")) return;
   std::vector<TrialStage::Task> tasks;
-  const auto add = [&](const std::vector<TrialStage::Task>& group) {
-    tasks.emplace_back([=] {
-      if (!stage->Check().FirstAnomaly().has_value()) stage->Do(group);
-    });
+  const auto add = [&](const std::vector<TrialStage::Task>& run, const TrialStage::Task& settle) {
+    std::vector<TrialStage::Task> repeats(kConfirmingRuns, [=] { stage->Do(run); });
+    repeats.push_back(settle);
+    const TrialStage::Task confirm = RunIf(stage, [stage] { return HasDoubtfulSuspect(stage); }, repeats);
+    tasks.push_back(RunIf(stage, [stage] { return !HasSuspect(stage); }, {repeats[0], settle, confirm}));
   };
   const TrialStage::Task prefix = stage->Prefix(RunMode::kInterrupted, "a");
   for (const Interruption& aim : InterruptionsOf(stage)) {
@@ -141,17 +131,20 @@ void RunInterruptions(TrialStage* stage) {
          RepeatWhile(
              stage, [stage] { return stage->is_abandoned(); }, prefix),
          [=] { StartInterrupted(stage, aim); }, stage->AwaitWorkers(), [stage] { stage->on_send = nullptr; },
-         stage->Observe(), AwaitRepair(stage)});
+         stage->Observe()},
+        AwaitRepair(stage));
   }
   const TrialStage::Task last = stage->SerialRun(RunMode::kAfterFaults, "a");
   const auto is_unusual = [stage] { return stage->run() != nullptr && !stage->Check().BeginsAsUsual(*stage->run()); };
-  add({last, RepeatWhile(stage, is_unusual, last), stage->Sleep(kUsualRetryTime),
-       ObserveRuns(stage, RunMode::kInterrupted), AwaitRepair(stage)});
+  const auto is_interrupted = [](const KeyRun& run) { return run.mode == RunMode::kInterrupted; };
+  add({last, RepeatWhile(stage, is_unusual, last)},
+      [=] { stage->Do({stage->Sleep(kUsualRetryTime), ObserveRuns(stage, is_interrupted), AwaitRepair(stage)}); });
   stage->Do(std::move(tasks));
 }
 
 }  // namespace
 
+// No experiment can follow a fault, so all of them come first.
 void StartFaultTrial(TrialStage* stage) {
   const auto has_error = [stage] {
     return stage->has_had_faults && (stage->is_abandoned() || std::ranges::any_of(stage->run()->steps, IsError));
@@ -165,7 +158,8 @@ void StartFaultTrial(TrialStage* stage) {
     const TrialStage::Task run = stage->SerialRun(RunMode::kSerial, order);
     tasks.insert(tasks.end(), {run, RepeatWhile(stage, has_error, run)});
   }
-  tasks.insert(tasks.end(), {stage->Sleep(stage->settings.patience), ObserveRuns(stage, RunMode::kSerial),
+  const LateRuns late = MakeLateRuns(stage, [] { return std::set<std::string>{"a"}; });
+  tasks.insert(tasks.end(), {late.begin, WaitBetweenRuns(stage, "a"), late.finish, WaitBetweenObservations(stage),
                              ObserveRuns(stage, needs_another), [stage] { RunInterruptions(stage); }});
   stage->Do(std::move(tasks));
 }

@@ -64,7 +64,12 @@ Json EarlierOperation(const KeyState& state, const Json& reference) {
 
 }  // namespace
 
-bool TrialStep::Needs(const TrialStep& earlier) const { return std::ranges::count(draws, ReferenceTo(earlier)) > 0; }
+bool TrialPlan::Needs(const TrialStep& step) const {
+  const auto needs_it = [&](const std::optional<TrialStep>& other) {
+    return other.has_value() && std::ranges::count(other->draws, ReferenceTo(step)) > 0;
+  };
+  return needs_it(a) || needs_it(b) || std::ranges::any_of(prefix, needs_it);
+}
 
 Json ToJson(const TrialPlan& plan) {
   Json::Array prefix;
@@ -96,8 +101,7 @@ bool CanInterrupt(std::string_view kind) {
   return std::ranges::count(kKinds, kind) > 0;
 }
 
-std::optional<TrialStep> DrawStep(const GenerateCall& generate, const KeyState& state, uint64_t index, Draw& draw,
-                                  std::set<std::string>* wanted) {
+std::optional<TrialStep> DrawStep(const GenerateCall& generate, const KeyState& state, uint64_t index, Draw& draw) {
   Json::Array draws;
   Json op = generate(index, [&](const Json& question) -> absl::StatusOr<Json> {
     const Json* f = question.Find("earlier");
@@ -106,7 +110,6 @@ std::optional<TrialStep> DrawStep(const GenerateCall& generate, const KeyState& 
       if (!bound.ok()) return bound.status();
       return draws.emplace_back(draw.Below(*bound));
     }
-    wanted->insert(f->AsString());
     Json::Array candidates;
     for (const TrialStep& step : state.steps) {
       if (step.f() == f->AsString()) candidates.push_back(ReferenceTo(step));

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -24,7 +23,6 @@ struct TrialStep {
   Json::Array draws = {};
 
   const std::string& f() const { return op.Find("f")->AsString(); }
-  bool Needs(const TrialStep& earlier) const;
 };
 
 struct TrialFault {
@@ -39,6 +37,9 @@ struct TrialPlan {
   std::optional<TrialStep> b = {};  // nullopt: `a` overlaps itself
   std::vector<TrialFault> faults = {};
   uint64_t first_fault = 0;  // the interruptions before this one come last
+
+  // Whether another step uses the result of `step`.
+  bool Needs(const TrialStep& step) const;
 };
 
 Json ToJson(const TrialPlan& plan);
@@ -58,9 +59,8 @@ struct KeyState {
   std::vector<TrialCall> calls;
 };
 
-// A random operation that can follow `state`. `wanted` gets each `f` of which `generate` has requested a result.
-std::optional<TrialStep> DrawStep(const GenerateCall& generate, const KeyState& state, uint64_t index, Draw& draw,
-                                  std::set<std::string>* wanted);
+// A random operation that can follow `state`.
+std::optional<TrialStep> DrawStep(const GenerateCall& generate, const KeyState& state, uint64_t index, Draw& draw);
 // The operation with the results of `state`. Null if those results give another kind of operation.
 Json OperationAfter(const GenerateCall& generate, const KeyState& state, const TrialStep& step);
 

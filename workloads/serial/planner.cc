@@ -4,17 +4,29 @@
 
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
+#include "workloads/serial/experiments.h"
 
 namespace gyre {
 namespace {
 
 constexpr size_t kMaxWalks = 3;
+constexpr uint64_t kSpareTrials = 3;
+constexpr uint64_t kTriesOfFirstOverlap = 2;
 constexpr size_t kMaxWalkSteps = 30;
 constexpr size_t kMinWalkLength = 3;
-constexpr size_t kMaxWalkLength = 6;
+constexpr size_t kMaxWalkLength = 10;
+constexpr size_t kMaxWalkEffects = 6;
 
 bool IsListed(const std::vector<std::string>& names, const TrialStep& step) {
   return std::ranges::count(names, step.f()) > 0;
+}
+
+// A step that a timer often spoils keeps a trial from reaching its pair.
+void DropUnstableSteps(const SerialJudge& judge, TrialPlan* plan) {
+  for (size_t i = plan->prefix.size(); i-- > 0;) {
+    if (judge.HasLostPrefixAt(plan->prefix[i].f()) && !plan->Needs(plan->prefix[i]))
+      plan->prefix.erase(plan->prefix.begin() + static_cast<ptrdiff_t>(i));
+  }
 }
 
 }  // namespace
@@ -24,7 +36,7 @@ std::vector<TrialStep> TrialPlanner::DrawSteps(const KeyState& state, Draw& draw
   std::vector<TrialStep> steps;
   ++index_;
   for (size_t i = 0; i < kSamples; ++i) {
-    std::optional<TrialStep> step = DrawStep(stage_.settings.generate, state, index_, draw, &sources_);
+    std::optional<TrialStep> step = DrawStep(stage_.settings.generate, state, index_, draw);
     if (!step.has_value()) return {};
     kinds_.insert(step->f());
     steps.push_back(*std::move(step));
@@ -32,74 +44,104 @@ std::vector<TrialStep> TrialPlanner::DrawSteps(const KeyState& state, Draw& draw
   return steps;
 }
 
-bool TrialPlanner::HasEffect(const std::string& f) const {
+bool TrialPlanner::HasSucceeded(const std::string& f) const {
   return std::ranges::any_of(setups_, [&](const Setup& setup) { return setup.step.f() == f; });
+}
+
+bool TrialPlanner::HasEffect(const std::string& f) const {
+  return std::ranges::any_of(setups_, [&](const Setup& setup) { return setup.has_effect && setup.step.f() == f; });
 }
 
 // The first key stays untouched, which shows whether observations depend on other keys.
 void TrialPlanner::StartWalk() {
   state_ = {};
   tried_.clear();
-  steps_ = 0;
-  const auto observe_untouched = [this] { stage_.Do({stage_.Observe(stage_.trial().runs[0].key)}); };
+  steps_ = effects_ = 0;
+  extra_length_ = (walks_ > 1 ? extra_length_ + 1 : stage_.plan().variant) % 3;
+  const auto repeat_walk = [this] {
+    stage_.BeginRun(RunMode::kUnchecked, "");
+    stage_.Do({stage_.Observe()});
+    if (!state_.steps.empty()) stage_.Do({stage_.Retried([this] { stage_.Invoke(state_.steps[0].op); }, true)});
+  };
   stage_.Do({[this] { stage_.BeginRun(RunMode::kUntouched, ""); }, stage_.Observe(), stage_.Observe(),
              [this] { stage_.BeginRun(RunMode::kUnchecked, ""); }, stage_.Observe(), [this] { Walk(); },
-             observe_untouched});
+             [this, first = setups_.size()] { AwaitEffects(first); }, TestInterference(&stage_, repeat_walk)});
 }
 
 void TrialPlanner::Walk() {
-  if (state_.steps.size() == kMaxWalkLength || steps_ == kMaxWalkSteps) return;
+  if (state_.steps.size() == kMaxWalkLength || effects_ == kMaxWalkEffects || steps_ == kMaxWalkSteps) return;
   Draw draw(stage_.plan().variant, "walk", steps_++);
   std::vector<TrialStep> steps = DrawSteps(state_, draw);
   std::erase_if(steps, [&](const TrialStep& step) { return tried_.contains(step.f()); });
   if (steps.empty()) return;
   const auto rank = [&](const TrialStep& step) {
-    return std::pair(std::ranges::count(state_.steps, step.f(), &TrialStep::f), HasEffect(step.f()));
+    return std::pair(std::ranges::count(state_.steps, step.f(), &TrialStep::f), HasSucceeded(step.f()));
   };
   const TrialStep step = std::ranges::min(steps, {}, rank);
-  if (rank(step).first > 0 && state_.steps.size() >= kMinWalkLength + stage_.plan().variant % 3) return;
+  if (rank(step).first > 0 && state_.steps.size() >= kMinWalkLength + extra_length_) return;
   tried_.insert(step.f());
   stage_.recordings.clear();
-  stage_.Do({[this, step] { stage_.Record(step.op, 'a'); }, stage_.Observe(), [this, step] { EndWalkStep(step); },
-             [this] { Walk(); }});
+  stage_.Do({stage_.Retried([this, step] { stage_.Record(step.op, 'a'); }, false), stage_.Observe(),
+             [this, step] { EndWalkStep(step); }, [this] { Walk(); }});
 }
 
-// The key's last calls are an observation, the step, and another observation.
-void TrialPlanner::EndWalkStep(const TrialStep& step) {
+// Whether the key's last two observations differ.
+bool TrialPlanner::HasChanged(size_t calls_between) const {
   const KeyRun& run = *stage_.run();
   const TrialCalls calls = WithCalls({}, run.steps);
-  const auto own = calls.end() - 1 - std::ssize(stage_.settings.options.observe);
-  TrialMasks masks(stage_.trial(), &stage_.settings.options);
-  const bool has_effect = masks.OutcomeWithIds(run, {own - std::ssize(stage_.settings.options.observe), own}) !=
-                          masks.OutcomeWithIds(run, {own + 1, calls.end()});
-  if ((*own)->outcome != OpType::kOk || (!has_effect && !sources_.contains(step.f()))) return;
+  const auto size = std::ssize(stage_.settings.options.observe);
+  const auto end_of_first = calls.end() - size - static_cast<ptrdiff_t>(calls_between);
+  TrialCheck check = stage_.Check();
+  return check.masks().OutcomeWithIds(run, {end_of_first - size, end_of_first}) !=
+         check.masks().OutcomeWithIds(run, {calls.end() - size, calls.end()});
+}
+
+// A step may matter although no observation shows it, such as a login.
+void TrialPlanner::EndWalkStep(const TrialStep& step) {
+  const TrialCall& call = stage_.run()->steps.end()[-1 - std::ssize(stage_.settings.options.observe)];
+  if (call.outcome != OpType::kOk) return;
   std::set<std::pair<std::string, std::string>> links;
   for (const SendPoint& point : stage_.recordings['a'].points) {
     if (point.effect != SendPoint::Effect::kRead) links.emplace(point.src, point.dest);
   }
-  if (has_effect) setups_.push_back({state_, step, links.size()});
+  setups_.push_back({state_, step, links.size(), HasChanged(1)});
+  if (setups_.back().has_effect) ++effects_;
   state_.steps.push_back(step);
-  state_.calls.push_back(**own);
+  state_.calls.push_back(call);
   tried_.clear();
 }
 
+// A cache or a slow worker shows an effect late. Any step of the walk may then have had it.
+void TrialPlanner::AwaitEffects(size_t first_setup) {
+  if (std::ranges::all_of(state_.steps, [&](const TrialStep& step) { return HasEffect(step.f()); })) return;
+  stage_.Do({stage_.Sleep(stage_.settings.patience), stage_.Observe(), [this, first_setup] {
+               if (!HasChanged(0)) return;
+               for (size_t i = first_setup; i < setups_.size(); ++i) setups_[i].has_effect = true;
+             }});
+}
+
 bool TrialPlanner::WantsWalk() const {
-  const bool is_complete = std::ranges::all_of(kinds_, [&](const std::string& f) { return HasEffect(f); });
+  const bool is_complete = std::ranges::any_of(setups_, &Setup::has_effect) &&
+                           std::ranges::all_of(kinds_, [&](const std::string& f) { return HasSucceeded(f); });
   return walks_ == 0 || (walks_ < kMaxWalks && !is_complete && races_ + interruptions_ == 0);
 }
 
-// Takes the least used pair of kinds. Two of three trials prefer an operation with its own kind, which is the usual
-// race.
+// Each kind of operation first overlaps its own kind, which is the usual race. Then comes the least used pair of kinds,
+// and two of three trials prefer equal kinds. A pair with a finding has had its turn.
 std::optional<TrialPlan> TrialPlanner::NextRace(Draw& draw) {
   const std::vector<std::string>& excluded = stage_.settings.options.prefix_only;
-  std::map<std::tuple<uint64_t, bool, uint64_t>, std::pair<std::string, TrialPlan>> ranked;
+  const std::vector<Anomaly> findings = stage_.judge().Anomalies();
+  std::map<std::tuple<bool, uint64_t, bool, uint64_t>, std::pair<std::string, TrialPlan>> ranked;
   const auto add = [&](const Setup& setup, const std::optional<TrialStep>& b) {
     const std::string& f = setup.step.f();
-    const std::string name = b ? Concat(std::min(f, b->f()), " ", std::max(f, b->f())) : f;
-    const bool is_preferred = (!b || b->f() == f) == (races_ % 3 < 2);
+    const std::string& other = b ? b->f() : f;
+    const std::string name = b ? Concat(std::min(f, other), "+", std::max(f, other)) : f;
+    if (std::ranges::count(findings, other == f ? f : name, &Anomaly::subject) > 0) return;
+    const uint64_t idle = (setup.has_effect ? 0 : 1) + (HasEffect(other) ? 0 : 1);
     // A short prefix is cheaper.
     const uint64_t cost = draw.Below(1000 * (1 + setup.before.steps.size()));
-    ranked[{uses_[name] + (b && !HasEffect(b->f()) ? 1 : 0), !is_preferred, cost}] = {
+    const bool is_urgent = !b && uses_[name] < (stage_.judge().HasOverlapped(f) ? 1 : kTriesOfFirstOverlap);
+    ranked[{!is_urgent, uses_[name] + idle, (other == f) != (races_ % 3 < 2), cost}] = {
         name, {0, setup.before.steps, setup.step, b}};
   };
   for (Setup& setup : setups_) {
@@ -113,8 +155,9 @@ std::optional<TrialPlan> TrialPlanner::NextRace(Draw& draw) {
     }
   }
   if (ranked.empty()) return std::nullopt;
-  ++uses_[ranked.begin()->second.first];
-  return ranked.begin()->second.second;
+  auto& [name, plan] = ranked.begin()->second;
+  if (uses_[name]++ > 0 && !stage_.judge().HasOverlapped(plan.a->f())) DropUnstableSteps(stage_.judge(), &plan);
+  return plan;
 }
 
 // An operation that involves more services has more ways to stop halfway.
@@ -123,7 +166,8 @@ std::optional<TrialPlan> TrialPlanner::NextInterruption(uint64_t turn, Draw& dra
   const SerialOptions& options = stage_.settings.options;
   std::map<std::pair<uint64_t, uint64_t>, const Setup*> ranked;
   for (const Setup& setup : setups_) {
-    if (IsListed(options.exempt, setup.step) || IsListed(options.prefix_only, setup.step)) continue;
+    if (!setup.has_effect || IsListed(options.exempt, setup.step) || IsListed(options.prefix_only, setup.step))
+      continue;
     ranked[{uses_["/" + setup.step.f()], draw.Below(1'000'000) / (1 + setup.links * setup.links)}] = &setup;
   }
   if (ranked.empty()) return std::nullopt;
@@ -149,7 +193,10 @@ std::optional<std::pair<std::string_view, TrialPlan>> TrialPlanner::Next(uint64_
   const uint64_t of_odd_seed = std::max<uint64_t>(1, size_ / 10);
   const uint64_t of_even_seed = std::max<uint64_t>(1, size_ / 5);
   const bool is_odd = seed % 2 == 1;
-  if (!faults_.empty() && (races_ == size_ || !is_odd) && interruptions_ < (is_odd ? of_odd_seed : of_even_seed)) {
+  // A timer may keep the prefix of a trial from succeeding again.
+  const uint64_t spare = interruptions_ > 0 && stage_.judge().Result().answers == 0 ? kSpareTrials : 0;
+  const uint64_t wanted = (is_odd ? of_odd_seed : of_even_seed) + spare;
+  if (!faults_.empty() && (races_ == size_ || !is_odd) && interruptions_ < wanted) {
     // Consecutive seeds go through all faults.
     const uint64_t turn = (seed - 1) / 2 * (of_odd_seed + of_even_seed) + (is_odd ? 0 : of_odd_seed) + interruptions_;
     if (std::optional<TrialPlan> plan = NextInterruption(turn, draw))

@@ -1,12 +1,15 @@
 #include <algorithm>
 #include <memory>
 
+#include "workloads/serial/experiments.h"
 #include "workloads/serial/trials.h"
 
 namespace gyre {
 namespace {
 
 using TrialTask = TrialStage::Task;
+
+using Overlaps = std::map<std::string, TrialTask>;  // by key: the task that repeats that overlap on a new key
 
 constexpr size_t kAimedOverlaps = 4;  // in each trial, after one simultaneous start
 
@@ -15,11 +18,12 @@ constexpr size_t kAimedOverlaps = 4;  // in each trial, after one simultaneous s
 void StartTogether(TrialStage* stage, const std::string& order, Duration gap) {
   const Instant meeting = stage->now() + std::min(stage->settings.latency * 12, Milliseconds(500)) + Milliseconds(10);
   stage->on_send = [meeting, gap, first = std::optional<uint64_t>()](const DataSend& send) mutable {
-    if (!send.is_from_client || send.now >= meeting) return Duration();
+    if (!send.is_from_client || send.now >= meeting + gap) return Duration();
     first = first.value_or(send.connection);
     return std::max(Duration(), meeting + (send.connection == first ? Duration() : gap) - send.arrival);
   };
-  for (const char role : order) stage->InvokeStep(role);
+  stage->InvokeStep(order[0]);
+  stage->At(stage->now() + gap, [stage, role = order[1]] { stage->InvokeStep(role); });
   stage->At(meeting - Microseconds(1), [stage] { stage->controls.favor_pauses(stage->now()); });
 }
 
@@ -41,7 +45,11 @@ void StartWithHold(TrialStage* stage, const std::string& order, const SendPoint&
   stage->Do({start_second});
 }
 
-void RunOverlaps(TrialStage* stage) {
+std::vector<std::string> OrdersOfPair(const TrialStage& stage) {
+  return stage.plan().b ? std::vector<std::string>{"ab", "ba"} : std::vector<std::string>{"ab"};
+}
+
+void RunOverlaps(TrialStage* stage, const std::shared_ptr<Overlaps>& overlaps) {
   // An operation that no order accepts has nothing to race with.
   std::set<char> accepted;
   for (const KeyRun& run : stage->trial().runs) {
@@ -49,14 +57,18 @@ void RunOverlaps(TrialStage* stage) {
       if (run.steps[i].outcome == OpType::kOk) accepted.insert(run.order[i - stage->trial().prefix]);
     }
   }
-  const std::vector<std::string> orders =
-      stage->plan().b ? std::vector<std::string>{"ab", "ba"} : std::vector<std::string>{"ab"};
+  const std::vector<std::string> orders = OrdersOfPair(*stage);
   if (accepted.size() < orders.size()) return;
   Draw draw = stage->DrawFor("overlaps");
   std::vector<TrialTask> tasks;
   const auto add = [&](const std::string& order, const TrialTask& start) {
-    tasks.insert(tasks.end(), {stage->Prefix(RunMode::kConcurrent, order), start, [stage] { stage->on_send = nullptr; },
-                               stage->AwaitWorkers(), stage->Observe()});
+    const TrialTask overlap = [=] {
+      stage->Do({stage->Prefix(RunMode::kConcurrent, order), start, [stage] { stage->on_send = nullptr; },
+                 stage->AwaitWorkers(), stage->Observe()});
+    };
+    const auto is_limited = [stage] { return stage->run() != nullptr && stage->Check().IsLimited(*stage->run()); };
+    const TrialTask note = [=] { (*overlaps)[stage->key()] = overlap; };
+    tasks.insert(tasks.end(), {overlap, note, RunIf(stage, is_limited, {overlap, note})});
   };
   for (const std::string& order : orders) {
     const size_t count = kAimedOverlaps / orders.size();
@@ -74,66 +86,95 @@ void RunOverlaps(TrialStage* stage) {
   stage->Do(std::move(tasks));
 }
 
+// Both orders, and for each overlap with a refusal the order without that operation.
+std::set<std::string> OrdersToCompare(const TrialStage* stage) {
+  std::set<std::string> orders = {"ab", stage->plan().b ? "ba" : "ab"};
+  for (const KeyRun& run : stage->trial().runs) {
+    if (run.mode == RunMode::kConcurrent && !run.observations.empty())
+      orders.insert(AcceptedOrderOf(run, stage->trial()));
+  }
+  return orders;
+}
+
 // These serial runs cost time, so they run only while an outcome is unexplained. A second run of an order shows its
 // ids.
 void AddSerialRuns(TrialStage* stage) {
-  const bool is_symmetric = stage->trial().is_symmetric;
-  std::set<std::string> orders = {is_symmetric ? "ab" : "ba"};
-  for (const KeyRun& run : stage->trial().runs) {
-    if (run.mode != RunMode::kConcurrent || run.observations.empty()) continue;
-    std::string accepted;
-    for (size_t i = 0; i < run.order.size(); ++i) {
-      if (run.steps[stage->trial().prefix + i].outcome != OpType::kFail) accepted += is_symmetric ? 'a' : run.order[i];
-    }
-    if (accepted.size() < run.order.size()) orders.insert(accepted);
-  }
   std::vector<TrialTask> tasks;
-  const auto add = [&](RunMode mode, const std::string& order) {
-    tasks.emplace_back([=] {
-      if (stage->Check().FirstAnomaly().has_value()) stage->Do({stage->SerialRun(mode, order)});
+  const auto add = [&](RunMode mode, const std::string& order, ptrdiff_t wanted) {
+    const auto is_same = [&](const KeyRun& run) { return run.mode == mode && run.order == order; };
+    for (ptrdiff_t i = std::ranges::count_if(stage->trial().runs, is_same); i < wanted; ++i)
+      tasks.push_back(RunIf(stage, [stage] { return HasSuspect(stage); }, {stage->SerialRun(mode, order)}));
+  };
+  add(RunMode::kImmediate, "ab", 2);
+  for (const std::string& order : OrdersToCompare(stage)) add(RunMode::kSerial, order, order == "ab" ? 3 : 2);
+  if (stage->plan().b.has_value()) add(RunMode::kImmediate, "ba", 2);
+  stage->Do(std::move(tasks));
+}
+
+// A race recurs with its overlap, and a coincidence does not. A random outcome soon shows in a serial run too.
+void RepeatSuspect(TrialStage* stage, const Overlaps& overlaps) {
+  constexpr size_t kSerialRepeats = 24;
+  const auto is_unconfirmed = [stage] {
+    TrialCheck check = stage->Check();
+    const KeyRun* suspect = check.FirstSuspect();
+    return suspect != nullptr && check.CountEqualRuns(*suspect) < kConfirmingRuns;
+  };
+  const TrialTask overlap = overlaps.at(stage->Check().FirstSuspect()->key);
+  std::vector<TrialTask> tasks(kConfirmingRuns + 2, RunIf(stage, is_unconfirmed, {overlap}));
+  for (size_t i = 0; i < kSerialRepeats; ++i) {
+    tasks.emplace_back([stage, i] {
+      const KeyRun* suspect = stage->Check().FirstSuspect();
+      if (suspect == nullptr) return;
+      std::string order = AcceptedOrderOf(*suspect, stage->trial());
+      if (stage->plan().b.has_value() && i % 2 == 1) std::ranges::reverse(order);
+      stage->Do({stage->SerialRun(i % 4 < 2 ? RunMode::kSerial : RunMode::kImmediate, order)});
     });
-  };
-  for (const std::string& order : orders) {
-    add(RunMode::kSerial, order);
-    if (order.size() < 2) add(RunMode::kSerial, order);
   }
-  add(RunMode::kImmediate, "ab");
-  if (!is_symmetric) add(RunMode::kImmediate, "ba");
   stage->Do(std::move(tasks));
 }
 
-// A second observation in a row shows the fields that change by themselves, such as a request id.
-TrialTask ObserveFirstKey(TrialStage* stage) {
-  return [stage] {
-    const std::vector<KeyRun>& runs = stage->trial().runs;
-    if (runs.empty() || runs[0].observations.empty()) return;
-    const TrialTask observe = stage->Observe(runs[0].key);
-    stage->Do({observe, [=] {
-                 if (stage->Check().Interference().has_value()) stage->Do({observe});
-               }});
-  };
+// A rate limit may have refused the second operation of each serial run. After a rest, only a rule for each key does.
+void RunAfterRest(TrialStage* stage) {
+  const TrialCheck check = stage->Check();
+  if (std::ranges::none_of(stage->trial().runs, [&](const KeyRun& run) { return check.IsLimited(run); })) return;
+  const size_t prefix = stage->plan().prefix.size();
+  for (const std::string& order : OrdersOfPair(*stage)) {
+    stage->Do({stage->Prefix(RunMode::kImmediate, order), stage->Sleep(stage->settings.patience),
+               stage->Steps(RunMode::kImmediate, order, prefix, prefix + 2), stage->Observe()});
+  }
 }
 
-// A slow worker or a cache looks like an anomaly, and like a key that others affect.
-void SettleRaces(TrialStage* stage) {
-  const bool has_changed = stage->Check().Interference().has_value();
-  if (!has_changed && !stage->Check().FirstAnomaly().has_value()) return;
-  std::vector<TrialTask> tasks = {stage->Sleep(stage->settings.patience)};
-  for (const KeyRun& run : stage->trial().runs) {
-    if (!run.observations.empty()) tasks.push_back(stage->Observe(run.key));
-  }
-  tasks.emplace_back([stage] {
-    if (stage->Check().Interference().has_value())
-      stage->Do({stage->SerialRun(RunMode::kUnchecked, "ab"), ObserveFirstKey(stage)});
-  });
-  stage->Do(std::move(tasks));
+// Each experiment runs only while a difference remains, so a correct application rarely pays for all of them.
+void TestDifferences(TrialStage* stage, const std::shared_ptr<Overlaps>& overlaps) {
+  const auto has_suspect = [stage] { return HasSuspect(stage); };
+  const auto differs = [stage] {
+    return HasSuspect(stage) || !std::ranges::includes(stage->judge().unstable(), stage->Check().UnstableFields(false));
+  };
+  const LateRuns late = MakeLateRuns(stage, [stage] { return OrdersToCompare(stage); });
+  const TrialTask repeat =
+      RunIf(stage, [stage] { return HasDoubtfulSuspect(stage); }, {[=] { RepeatSuspect(stage, *overlaps); }});
+  const TrialTask settle = RunIf(stage, has_suspect, {stage->Sleep(stage->settings.patience), ObserveRuns(stage)});
+  // An experiment can change the masks, and so reveal a difference that the earlier ones did not see.
+  const TrialTask add_runs = [stage] { AddSerialRuns(stage); };
+  const TrialTask begin_late = RunIf(stage, has_suspect, {late.begin});
+  stage->Do(
+      {add_runs, RunIf(stage, differs, {WaitBetweenRuns(stage, "ab"), ObserveRuns(stage)}), add_runs,
+       RunIf(stage, differs, {begin_late, WaitBetweenObservations(stage)}),
+       RunIf(stage, has_suspect, {late.finish, [stage] { RunAfterRest(stage); }, add_runs, repeat, add_runs, settle})});
 }
 
 }  // namespace
 
 void StartRaceTrial(TrialStage* stage) {
-  stage->Do({[stage] { RunOverlaps(stage); }, [stage] { AddSerialRuns(stage); }, ObserveFirstKey(stage),
-             [stage] { SettleRaces(stage); }});
+  const auto overlaps = std::make_shared<Overlaps>();
+  const TrialTask test = [=] { TestDifferences(stage, overlaps); };
+  const TrialTask interference = TestInterference(stage, stage->SerialRun(RunMode::kUnchecked, "ab"));
+  // A later observation can reveal a difference, which then needs its experiments too.
+  const auto is_untested = [stage] {
+    return std::ranges::count(stage->trial().runs, RunMode::kLate, &KeyRun::mode) == 0 && HasSuspect(stage);
+  };
+  stage->Do({[=] { RunOverlaps(stage, overlaps); }, test, [=] { TestBackgroundWork(stage); }, interference,
+             RunIf(stage, is_untested, {test, interference})});
   if (stage->plan().b.has_value()) stage->Do({stage->SerialRun(RunMode::kSerial, "ba")});
   stage->Do({stage->SerialRun(RunMode::kSerial, "ab"), stage->SerialRun(RunMode::kSerial, "ab")});
 }

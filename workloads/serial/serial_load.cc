@@ -6,6 +6,7 @@
 #include "checkers/witness.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "workloads/serial/experiments.h"
 #include "workloads/serial/planner.h"
 #include "workloads/serial/trials.h"
 
@@ -35,7 +36,7 @@ class TrialMarkers : public Generator {
   uint64_t index_ = 0;
 };
 
-// `markers` sees only its own operations. The phase ends with the first trial that fails.
+// `markers` sees only its own operations. The phase ends with an interruption that fails, because its damage may last.
 class TrialExpander : public Generator {
  public:
   TrialExpander(GeneratorPtr markers, std::shared_ptr<TrialStage> stage, std::shared_ptr<TrialPlanner> planner)
@@ -54,15 +55,12 @@ class TrialExpander : public Generator {
 
   void Update(const GeneratorContext& context, const Op& op, int32_t thread) override {
     const std::string_view f = op.f.text();
+    const bool ends_faults = f == kEndOfTrial && op.type == OpType::kInvoke && stage_->trial().kind == kFaultTrial;
+    has_failed_ = has_failed_ || (ends_faults && HasSuspect(stage_.get()));
     stage_->Update(op);
     if (BeginsTrial(f)) markers_->Update(context, op, thread);
-    if (op.type != OpType::kInvoke || !IsTrialMarker(f)) return;
-    if (f == kEndOfTrial) {
-      TrialCheck check = stage_->Check();
-      has_failed_ = check.Interference().has_value() || check.FirstAnomaly().has_value();
-      return;
-    }
-    stage_->Begin(*TrialPlanOf(f, op.value));
+    if (op.type != OpType::kInvoke || !BeginsTrial(f)) return;
+    stage_->Begin(*TrialPlanOf(f, op.value), op.time);
     if (f == kWalkTrial) planner_->StartWalk();
     if (f == kRaceTrial) StartRaceTrial(stage_.get());
     if (f == kFaultTrial) StartFaultTrial(stage_.get());

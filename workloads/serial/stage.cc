@@ -5,7 +5,14 @@
 
 namespace gyre {
 
-void TrialStage::Begin(TrialPlan plan) {
+TrialStage::TrialStage(TrialSettings given)
+    : settings(std::move(given)),
+      log_(settings.options.observe.size()),
+      judge_(&settings.options),
+      refusals_(settings.patience) {}
+
+void TrialStage::Begin(TrialPlan plan, Instant now) {
+  begun_ = now;
   plan_ = std::move(plan);
   recordings.clear();
   keys_ = 0;
@@ -37,6 +44,7 @@ std::optional<Generated> TrialStage::Next(const GeneratorContext& context) {
 
 void TrialStage::Update(const Op& op) {
   log_.Add(op, op.index.value());
+  if (op.type == OpType::kInvoke && op.f.text() == kEndOfTrial) judge_.Add(trial());
   in_flight_ = op.type == OpType::kInvoke ? in_flight_ + 1 : in_flight_ - 1;
 }
 
@@ -53,13 +61,31 @@ TrialStage::Task TrialStage::Sleep(Duration time) {
   return [this, time] { timers_.emplace(now_ + time, [] {}); };
 }
 
+// The wait ends on a grid. So an overlap keeps its time, and with it its pauses, if the shrinker removes earlier pauses
+// or delays.
+TrialStage::Task TrialStage::AwaitWorkers() {
+  return [this] {
+    constexpr Duration kGrid = Milliseconds(250);
+    const Duration end = now_ - begun_ + settings.options.wait;
+    Do({Sleep(settings.options.wait + kGrid - Duration(end.ns() % kGrid.ns()))});
+  };
+}
+
 const KeyRun* TrialStage::run() const {
-  return !trial().runs.empty() && trial().runs.back().key == key_ ? &trial().runs.back() : nullptr;
+  const auto run = std::ranges::find(trial().runs, key_, &KeyRun::key);
+  return run == trial().runs.end() ? nullptr : &*run;
 }
 
 void TrialStage::BeginRun(RunMode mode, std::string_view order) {
   key_ = TrialKey(log_.trials().size(), ++keys_, mode, order);
   is_abandoned_ = false;
+}
+
+TrialStage::Task TrialStage::Resume() {
+  return [this, key = key_] {
+    key_ = key;
+    is_abandoned_ = false;
+  };
 }
 
 void TrialStage::Enqueue(Json op, const std::string& key, char role) {
@@ -92,50 +118,87 @@ void TrialStage::Record(Json op, char role) {
   Do({AwaitWorkers(), [this, points, role] {
         on_send = nullptr;
         if (is_abandoned_ || IsError(run()->steps.back())) return;
+        const TrialCall& call = run()->steps.back();
+        const bool is_refused = call.outcome == OpType::kFail;
+        const auto known = recordings.find(role);
+        // A refusal sends fewer messages.
+        if (known != recordings.end() && is_refused && !known->second.is_refused) return;
         std::erase_if(*points, [&](const SendPoint& point) {
-          return recordings.contains(role) &&
-                 std::ranges::count(recordings[role].points, point.name, &SendPoint::name) == 0;
+          return known != recordings.end() && known->second.is_refused == is_refused &&
+                 std::ranges::count(known->second.points, point.name, &SendPoint::name) == 0;
         });
-        recordings[role] = {*points, run()->steps.back().to - run()->steps.back().from};
+        recordings[role] = {*points, call.to - call.from, is_refused};
       }});
 }
 
-TrialStage::Task TrialStage::Prefix(RunMode mode, std::string order) {
-  return [this, mode, order = std::move(order)] {
-    BeginRun(mode, order);
-    // After a fault, an unusual result may be an error page from a dead connection.
-    const bool is_compared = mode == RunMode::kInterrupted || mode == RunMode::kAfterFaults;
-    const Task check = [this, is_compared] {
-      if (is_abandoned_) return;
-      is_abandoned_ = is_compared ? !Check().BeginsAsUsual(*run()) : run()->steps.back().outcome != OpType::kOk;
-      Do({AwaitWorkers()});
-    };
-    for (size_t i = plan_.prefix.size(); i-- > 0;) Do({[this, i] { Invoke(OperationOf(plan_.prefix[i])); }, check});
+TrialStage::Task TrialStage::Retried(Task call, bool should_succeed, Duration waited) {
+  return [=, this] {
+    const size_t before = log_.calls();
+    Do({call, [=, this] {
+          if (log_.calls() == before) return;
+          // After a fault, a refusal that outlasts the patience is a finding.
+          const auto wait = refusals_.After(log_.last_call(), waited, should_succeed && !has_had_faults);
+          if (!wait.has_value()) return;
+          ready_.emplace_back(Json::ObjectOf({{"f", kRetryOfTrial}}), 'a');
+          Do({Sleep(*wait), Retried(call, should_succeed, *wait)});
+        }});
   };
 }
 
+std::vector<TrialStage::Task> TrialStage::PrefixStep(RunMode mode, size_t i) {
+  // After a fault, an unusual result may be an error page from a dead connection.
+  const bool is_compared = mode == RunMode::kInterrupted || mode == RunMode::kAfterFaults;
+  return {Retried([this, i] { Invoke(OperationOf(plan_.prefix[i])); }, mode != RunMode::kLate), [this, is_compared] {
+            if (is_abandoned_) return;
+            is_abandoned_ = is_compared ? !Check().BeginsAsUsual(*run()) : run()->steps.back().outcome != OpType::kOk;
+            Do({AwaitWorkers()});
+          }};
+}
+
+// The refusal of a second operation stands, because a limit for each key may be the rule that a race breaks.
+std::vector<TrialStage::Task> TrialStage::SerialStep(RunMode mode, const std::string& order, size_t i) {
+  const char role = order[i];
+  const bool should_succeed = role == 'a' && mode != RunMode::kLate;
+  if (i == 0 && mode == RunMode::kSerial)
+    return {Retried([this, role] { Record(OperationOf(StepOf(role)), role); }, should_succeed)};
+  const Task invoke = [this, role] { InvokeStep(role); };
+  std::vector<Task> tasks = {i == 0 ? Retried(invoke, should_succeed) : invoke};
+  if (mode != RunMode::kImmediate || i + 1 == order.size()) tasks.push_back(AwaitWorkers());
+  return tasks;
+}
+
+TrialStage::Task TrialStage::Steps(RunMode mode, std::string order, size_t begin, size_t end) {
+  return [=, this, order = std::move(order)] {
+    if (begin == 0) BeginRun(mode, order);
+    const size_t prefix = plan_.prefix.size();
+    for (size_t i = end; i-- > begin;) Do(i < prefix ? PrefixStep(mode, i) : SerialStep(mode, order, i - prefix));
+  };
+}
+
+// Whether that call of an observation has succeeded after the same operations as those on `key`.
+bool TrialStage::HasObserved(const std::string& key, size_t call) const {
+  const Json name(key);
+  const std::string order = RunOfKey(&name)->order;
+  return std::ranges::any_of(trial().runs, [&](const KeyRun& run) {
+    return run.order == order && std::ranges::any_of(run.observations, [&](const Observation& each) {
+             return call < each.calls.size() && each.calls[call].outcome == OpType::kOk;
+           });
+  });
+}
+
 TrialStage::Task TrialStage::Observe(std::string key) {
-  return [this, key = std::move(key)] {
-    if (key.empty() && is_abandoned_) return;
-    const Json::Array& ops = settings.options.observe;
-    for (auto op = ops.rbegin(); op != ops.rend(); ++op)
-      Do({[this, op, key] { Enqueue(*op, key.empty() ? key_ : key, 'a'); }});
+  return [this, given = std::move(key)] {
+    if (given.empty() && is_abandoned_) return;
+    const std::string& own = given.empty() ? key_ : given;
+    for (size_t i = settings.options.observe.size(); i-- > 0;)
+      Do({Retried([this, i, own] { Enqueue(settings.options.observe[i], own, 'a'); }, HasObserved(own, i))});
   };
 }
 
 TrialStage::Task TrialStage::SerialRun(RunMode mode, std::string order) {
   return [this, mode, order = std::move(order)] {
-    std::vector<Task> tasks = {Prefix(mode, order)};
-    for (const char role : order) {
-      if (role == order[0] && mode == RunMode::kSerial) {
-        tasks.emplace_back([this, role] { Record(OperationOf(StepOf(role)), role); });
-        continue;
-      }
-      tasks.emplace_back([this, role] { InvokeStep(role); });
-      if (mode != RunMode::kImmediate || role == order.back()) tasks.push_back(AwaitWorkers());
-    }
-    if (mode != RunMode::kUnchecked) tasks.push_back(Observe());
-    Do(std::move(tasks));
+    if (mode != RunMode::kUnchecked) Do({Observe()});
+    Do({Steps(mode, order, 0, plan_.prefix.size() + order.size())});
   };
 }
 

@@ -8,6 +8,9 @@ namespace gyre {
 // Runs `a` and `b` in both orders, and then overlaps them in several ways.
 void StartRaceTrial(TrialStage* stage);
 
+// Part of a race trial, after its serial runs. Tests once for each kind of operation whether `a` races with a worker.
+void TestBackgroundWork(TrialStage* stage);
+
 // Runs the prefix with and without `a`, and then interrupts `a` at several points.
 void StartFaultTrial(TrialStage* stage);
 

@@ -76,14 +76,23 @@ void AddDifferenceAfterFaults(Facts& facts, AnomalyWords* words) {
   SetSerialWords(facts, "The faults have ended, but a new key gets another outcome", words);
 }
 
+// An earlier release reported this without the experiment.
 void AddSerialDifference(Facts& facts, AnomalyWords* words) {
-  SetSerialWords(facts, "Two equal serial runs differ", words);
+  if (!facts.Has("slowed")) return SetSerialWords(facts, "Two equal serial runs differ", words);
+  const std::string call = TrialCallsText(facts, "ops", "");
+  SetSerialWords(facts, Concat(call, " races with its own background work. Whenever that work is faster"), words);
 }
 
 void AddInterference(Facts& facts, AnomalyWords* words) {
   words->what = Marked("operations on other keys have changed an observation: ", DifferenceText(facts, 0, 0));
   for (size_t i = 1; i < facts.List("orders.0.differences").size(); ++i)
     words->what = Marked(words->what, ", ", DifferenceText(facts, 0, i));
+}
+
+void AddUnconfirmedDifference(Facts& facts, AnomalyWords* words) {
+  const std::string calls = TrialCallsText(facts, "ops", " and ");
+  words->what = Marked("no serial run has the outcome of one run", calls.empty() ? "" : " of ", calls, ": ",
+                       DifferenceText(facts, 0, 0));
 }
 
 constexpr AnomalyRow kSerialAnomalies[] = {
@@ -96,10 +105,13 @@ constexpr AnomalyRow kSerialAnomalies[] = {
     {"no-serial-order", "", "", AddNoSerialOrder},
     {"partial-operation", "", " If that is harmless, add the operation to the checker option \"exempt\".",
      AddPartialOperation},
-    {"serial-runs-differ", "",
-     " An operation may race with its own background work. If the field is random or depends on other keys, add it to "
-     "the checker option \"ignore\".",
+    {"serial-runs-differ", "", " If that is harmless, add the field to the checker option \"ignore\".",
      AddSerialDifference},
+    {"unconfirmed-difference", "",
+     ". But that outcome is rare, and equal serial runs differ there too. If the field is random, add it to the "
+     "checker "
+     "option \"ignore\". If a worker changes it, raise the option \"wait\"",
+     AddUnconfirmedDifference},
 };
 
 }  // namespace

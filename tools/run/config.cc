@@ -177,6 +177,13 @@ std::string TestDirectoryOf(const RunConfig& config) {
   return test != nullptr && test->workspace.has_value() ? test->workspace->directory : "";
 }
 
+std::string SourceDirectoryOf(const RunConfig& config) {
+  for (const std::string& directory : {TestDirectoryOf(config), config.found_by.directory}) {
+    if (!directory.empty()) return directory;
+  }
+  return ".";
+}
+
 std::vector<std::string> AskedNodes(const RunConfig& config) {
   if (const NodeConfig* test = FindNode(config.nodes, &NodeTraits::runs_test)) return {test->name};
   std::vector<std::string> asked;

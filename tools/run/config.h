@@ -386,6 +386,8 @@ inline bool HasNode(const RunConfig& config, NodeTrait trait) { return FindNode(
 inline bool FitsSnapshot(const RunConfig& config) { return !HasNode(config, &NodeTraits::creates_containers); }
 // The user's directory that the test runs in. Empty if the run has no test on this machine.
 std::string TestDirectoryOf(const RunConfig& config);
+// The directory in which source files are searched, and from which reports name them.
+std::string SourceDirectoryOf(const RunConfig& config);
 
 // The nodes that the workload's clients send requests to: the node of the test, the adapters, or the containers that
 // have test commands. All servers if there are none of these.

@@ -46,13 +46,6 @@ bool IsCompiled(const std::string& path) {
 
 }  // namespace
 
-std::string SourceDirectoryOf(const RunConfig& config) {
-  for (const std::string& directory : {TestDirectoryOf(config), config.found_by.directory}) {
-    if (!directory.empty()) return directory;
-  }
-  return ".";
-}
-
 void AddSourceText(const RunConfig& config, std::vector<ThreadEvent>* events) {
   if (events->empty()) return;
   const std::string directory = SourceDirectoryOf(config);

@@ -10,9 +10,6 @@
 
 namespace gyre {
 
-// The directory in which source files are searched, and from which reports name them.
-std::string SourceDirectoryOf(const RunConfig& config);
-
 // Sets the text of each event whose file can be read, and replaces the name of the file by its path. A relative name,
 // such as Java's "com/example/Cache.java", is searched for below the directory of the run's command.
 void AddSourceText(const RunConfig& config, std::vector<ThreadEvent>* events);

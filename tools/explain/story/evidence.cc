@@ -14,6 +14,7 @@
 #include "tools/base/console.h"
 #include "tools/explain/story/call_words.h"
 #include "tools/explain/story/phrases.h"
+#include "tools/explain/story/statement_source.h"
 #include "tools/run/run.h"
 #include "tools/run/run_files.h"
 #include "tools/secrets/masking.h"
@@ -63,11 +64,17 @@ Evidence::Evidence(const RunConfig& config, const History& history, const Trace*
       trace_(trace),
       options_(CheckOptionsOf(config)),
       calls_(std::move(calls)),
-      code_(std::move(code)) {
+      code_(std::move(code)),
+      script_lines_(FindStatementsInScripts(SourceDirectoryOf(config), calls_.calls, code_)) {
   if (!directory.empty()) log_ = ReadNodeLogs(Concat(directory, "/", kNodeLogs), ServerNames(config.nodes));
   faults_ = FaultSpansOf(config.faults, history, trace);
   // An access log has the credentials of a URL too.
   for (size_t i = 0; i < log_.size() && !calls_.calls.empty(); ++i) MaskCredentials(&log_[i].text);
+}
+
+std::string Evidence::ScriptLineOf(const ServiceCall& call) const {
+  const auto line = script_lines_.find(call.request);
+  return line == script_lines_.end() ? "" : line->second;
 }
 
 bool Evidence::HasCredentials(uint32_t packet) const {

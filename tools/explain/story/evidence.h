@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -35,6 +36,8 @@ class Evidence {
   const std::vector<FaultSpan>& faults() const { return faults_; }
   const CallGraph& calls() const { return calls_; }
   const std::vector<CodeEvent>& code() const { return code_; }
+  // The line of a Node.js application that has the statement of `call`, or "" (statement_source.h).
+  std::string ScriptLineOf(const ServiceCall& call) const;
 
   // As Trace::Body, but a packet with credentials has no bytes. REQUIRES: there is a trace.
   std::string BodyOf(uint32_t message) const;
@@ -70,6 +73,7 @@ class Evidence {
   const CheckOptions options_;
   const CallGraph calls_;
   const std::vector<CodeEvent> code_;
+  const std::map<std::string, std::string> script_lines_;  // by statement
   std::vector<LogLine> log_;
   std::vector<FaultSpan> faults_;
 };

@@ -198,6 +198,8 @@ ReportEvent CallEvent(uint32_t number, const Evidence& evidence) {
   const auto request = std::ranges::find_if(call.packets, [&](uint32_t i) {
     return evidence.trace()->messages[i].from == call.from && evidence.trace()->messages[i].size > 0;
   });
+  std::string source = evidence.ScriptLineOf(call);
+  if (source.empty() && request != call.packets.end()) source = SourceOfPacket(*request, evidence);
   return {.time = start,
           .kind = ReportEvent::Kind::kCall,
           .text = Concat(nodes[call.from].name, " -> ", nodes[call.to].name),
@@ -205,7 +207,7 @@ ReportEvent CallEvent(uint32_t number, const Evidence& evidence) {
           .fate = Concat("(", LengthInWords(Duration(call.ended - start)), ")"),
           .response = ResponseInWords(call),
           .tags = TagIfSlow(call.ended - start),
-          .source = request == call.packets.end() ? "" : SourceOfPacket(*request, evidence),
+          .source = std::move(source),
           .connection = has_connection ? (packet.connection.incarnation << 24) + packet.connection.count : 0};
 }
 

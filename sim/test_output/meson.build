@@ -1,6 +1,7 @@
 expat = dependency('expat', include_type: 'system')
 reporter_files = []
-foreach function, file : {'JestReporter': 'gyre_jest_reporter.js', 'PytestReporter': 'gyre_pytest_reporter.py'}
+foreach function, file : {'JestReporter': 'gyre_jest_reporter.js', 'NodeReporter': 'gyre_node_reporter.js',
+                          'PytestReporter': 'gyre_pytest_reporter.py'}
   reporter_files += custom_target(input: file, output: '@BASENAME@.cc',
     command: [embed_program, 'sim/test_output/report_options.h', function, '@INPUT@', '@OUTPUT@'])
 endforeach

@@ -56,12 +56,26 @@ bool CanLoadPythonPlugin(const std::vector<std::string>& arguments) {
   return program.starts_with("python") && !program.starts_with("python2");
 }
 
-// The name of the plugin's directory marks it as a library, in which gyre does not pause.
+// The name of a plugin's directory marks it as a library, in which gyre does not pause.
+ReporterSetup NodePluginRequest(const std::string& directory, std::string_view runner, std::string_view plugin) {
+  const std::string path = Concat(directory, "/node_modules/gyre_", runner, "_reporter.js");
+  return {{"--require=" + path}, 1, {}, path, plugin};
+}
+
+// These options end the process of a file by design, or start none.
+bool IsNodeTestRunner(const std::vector<std::string>& arguments) {
+  const auto prevents = [](const std::string& word) {
+    return test_output::ContainsAny(word, {"force-exit", "isolation", "--watch"});
+  };
+  const auto script = std::find_if(arguments.begin() + 1, arguments.end(), [](const std::string& word) {
+    return word == "--test" || word.ends_with("js") || word.ends_with(".ts");
+  });
+  return FileNameOf(arguments[0]).starts_with("node") && script != arguments.end() && *script == "--test" &&
+         std::ranges::none_of(arguments, prevents);
+}
+
 std::optional<ReporterSetup> PluginRequest(const std::vector<std::string>& arguments, const std::string& directory) {
-  if (FileNameOf(arguments[0]).starts_with("node")) {
-    const std::string path = directory + "/node_modules/gyre_jest_reporter.js";
-    return ReporterSetup{{"--require=" + path}, 1, {}, path, JestReporter()};
-  }
+  if (FileNameOf(arguments[0]).starts_with("node")) return NodePluginRequest(directory, "jest", JestReporter());
   if (!CanLoadPythonPlugin(arguments)) return std::nullopt;
   const std::string packages = directory + "/site-packages";
   return ReporterSetup{.variables = {{"PYTHONPATH", packages, ':'}, {"PYTEST_PLUGINS", "gyre_pytest_reporter", ','}},
@@ -74,6 +88,7 @@ std::optional<ReporterSetup> PluginRequest(const std::vector<std::string>& argum
 std::optional<ReporterSetup> ReporterSetupFor(const std::vector<std::string>& arguments, const std::string& directory,
                                               bool may_change_output) {
   if (arguments.empty()) return {};
+  if (IsNodeTestRunner(arguments)) return NodePluginRequest(directory, "node", NodeReporter());
   const std::string_view name = ScriptNameOf(arguments);
   const auto end = static_cast<size_t>(std::find(arguments.begin() + 1, arguments.end(), "--") - arguments.begin());
   for (const ReportingRunner& runner : kReportingRunners) {

@@ -34,6 +34,7 @@ std::optional<ReporterSetup> ReporterSetupFor(const std::vector<std::string>& ar
                                               bool may_change_output);
 
 std::string_view JestReporter();
+std::string_view NodeReporter();
 std::string_view PytestReporter();
 
 }  // namespace gyre

@@ -112,6 +112,10 @@ bool ReadReport(const std::string& report, TestResults* results) {
   if (!report.starts_with('{')) return JunitXmlReader(results).Read(report);
   const absl::StatusOr<Json> json = ParseJson(report);
   if (json.ok()) AddTestsOfJson(*json, results);
+  if (const Json* files = json.ok() ? json->Find("unended") : nullptr; files != nullptr && files->is_array()) {
+    for (const Json& file : files->AsArray()) results->unended.push_back(file.is_string() ? file.AsString() : "");
+    return false;
+  }
   // jest lists no test for a file that it cannot load.
   const Json* unloaded = json.ok() ? json->Find("numRuntimeErrorTestSuites") : nullptr;
   return json.ok() && (unloaded == nullptr || *unloaded == Json(0));

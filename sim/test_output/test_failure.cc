@@ -116,6 +116,13 @@ TestResults ReadResults(Lines lines, const std::vector<std::string>& reports) {
   console.measures_coverage = std::ranges::any_of(lines, MentionsCoverage);
   ReadNpmScript(lines, &console);
   TestResults reported = ReadReports(reports);
+  for (const std::string& file : reported.unended) {
+    // Node.js lists the file itself if none of its tests has failed.
+    if (std::ranges::any_of(console.failures, [&](const TestFailure& each) { return file.ends_with(each.test); }))
+      continue;
+    console.failures.push_back(WithMessage(file, "its process ended before its tests did"));
+    console.counted.reset();
+  }
   if (reported.failures.size() <= console.failures.size()) return console;
   // A report cannot show that the runner crashed after writing it, or stopped at the first failure.
   if (!console.failures.empty()) reported.counted.reset();

@@ -42,10 +42,11 @@ struct TestResults {
   std::vector<std::string> parents = {};
   // As in runner_commands.cc. Empty if the failures are from no runner or from several.
   std::string runner = {};
-  bool measures_coverage = false;  // a missed coverage target could be another reason for the exit status
-  std::string npm_script = {};     // the only command that npm has echoed, if any
-  std::string npm_name = {};       // of that script
-  TestList list = {};              // of the reports
+  bool measures_coverage = false;         // a missed coverage target could be another reason for the exit status
+  std::string npm_script = {};            // the only command that npm has echoed, if any
+  std::string npm_name = {};              // of that script
+  TestList list = {};                     // of the reports
+  std::vector<std::string> unended = {};  // likewise: the test files whose process ended before their tests
 
   // Whether the runner ended normally, and `failures` accounts for its count.
   bool is_complete() const { return counted == failures.size(); }

@@ -199,6 +199,16 @@ class Suites(runs.RunsTestCase):
         self.check(NODE, "node --test", skip=SKIP_SCRIPT)
 
     @runs.languages
+    def test_node_omits_an_exit_after_a_failure(self):
+        for end in "process.exit(0)", "process.exit(1)", "process.kill(process.pid, 'SIGKILL')":
+            self.write("shop.test.js", "const { test } = require('node:test');\n"
+                                       "test('known', () => { throw new Error('slow'); });\n"
+                                       f"test('total', async () => {{ await new Promise(r => setTimeout(r, 20)); {end}; }});\n")
+            done = self.search("node --test")
+            self.assertEqual(done.status, 1, str(done))
+            self.assertIn("Not ignored: ", done.out)
+
+    @runs.languages
     def test_a_runner_with_a_plugin_sees_no_option_and_can_set_its_title(self):
         self.write("jest.js", "process.title = 'x'.repeat(500); "
                               "require('assert').match(Object.keys(require.cache).join(), /gyre_jest_reporter/); "

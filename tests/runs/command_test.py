@@ -279,6 +279,18 @@ class Failures(CommandTestCase):
         out = self.search(PYTHON, "-c", "import os; assert os.urandom(1)[0] > 100").out
         Message("random-numbers-decide").assert_in(out)
 
+    def test_a_cause_that_only_changes_random_numbers_is_not_named(self):
+        # Each pause and each property of the clock changes how many numbers are drawn before the last.
+        self.write("draws.sh", "n=$(date +%N)\n"
+                               "for i in $(seq $((1$n / 1000 % 5))); do od -N1 /dev/urandom >/dev/null; done\n"
+                               "[ $(od -An -N1 -tu1 /dev/urandom) -gt 80 ]\n")
+        causes = []
+        for first in range(2, 100, 20):
+            self.search("sh", "draws.sh", options=("--jobs", 1, "--seeds", f"{first}-{first + 19}"))
+            causes.append(json.loads(self.read("store/latest/pauses.json")))
+        self.assertEqual({cause["kind"] for cause in causes}, {"random-numbers"})
+        self.assertTrue(any(cause.get("reruns") for cause in causes))
+
     def test_a_deadlock_is_a_verdict(self):
         self.write("hangs.py", "import threading\nlock = threading.Lock()\nlock.acquire()\nlock.acquire()\n")
         Message("command-deadlocked-no-thread").assert_in(self.once(PYTHON, "hangs.py", status=1))

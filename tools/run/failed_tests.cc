@@ -11,6 +11,19 @@
 #include "tools/base/option.h"
 
 namespace gyre {
+namespace {
+
+// The name of a temporary file is random, but may have no digit.
+std::string WithoutTemporaryNames(std::string text) {
+  constexpr std::string_view kTemporary = "/tmp/";
+  for (size_t at = 0; (at = text.find(kTemporary, at)) != std::string::npos;) {
+    at += kTemporary.size();
+    text.replace(at, text.find_first_of(" \"'),/:", at) - at, "#");
+  }
+  return text;
+}
+
+}  // namespace
 
 FailedTests FailedTestsOf(const TestResults& results, const Program& program, const std::string& directory) {
   FailedTests failed = {.is_complete = results.is_complete(), .parents = results.parents, .runner = results.runner};
@@ -20,7 +33,7 @@ FailedTests FailedTestsOf(const TestResults& results, const Program& program, co
     if (!seen.insert(name).second) continue;
     failed.names.push_back(name);
     failed.assertions.push_back(failure.assertion);
-    failed.signatures.push_back(failure.signature);
+    failed.signatures.push_back(WithoutTemporaryNames(failure.signature));
     if (failure.is_unfinished) failed.unfinished = name;
   }
   std::vector<std::string> words = program.args;

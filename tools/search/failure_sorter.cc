@@ -5,6 +5,7 @@
 
 #include "tools/base/interrupt.h"
 #include "tools/search/changes.h"
+#include "tools/search/failure_rates.h"
 #include "tools/search/passes.h"
 
 namespace gyre {
@@ -33,7 +34,8 @@ FailureClass ClassOf(const SortedFailure& sorted, const PauseCause& cause, std::
   if (cause.kind == PauseCause::Kind::kUnfinished || !delay.has_value()) return sorted.kind;
   const auto is_fault = [](const Disturbance& each) { return each.kind == Disturbance::Kind::kFault; };
   if (*delay <= kMaxDelayOfBug || std::ranges::any_of(cause.disturbances, is_fault)) return kBug;
-  if (cause.is_smallest || sorted.kind == kStall) return kStall;
+  const bool is_tested = cause.reruns.has_value() && cause.reruns->RulesOutRandomness();
+  if ((cause.is_smallest && is_tested) || sorted.kind == kStall) return kStall;
   return sorted.needs_only_order ? kBug : kUnsorted;
 }
 
@@ -77,6 +79,18 @@ std::optional<bool> FailureSorter::FailsWithShortPauses(const FailureGate& failu
   return fails || !trials_.stopped() ? std::optional(fails) : std::nullopt;
 }
 
+// Shorter pauses also change the random numbers, so a random failure can look like a stall.
+void FailureSorter::TestStall(const FailureGate& failure, SortedFailure* sorted) {
+  sorted->kind = FailureClass::kUnsorted;
+  const absl::StatusOr<Trial> run = trials_.Once(sorted->config);
+  if (!run.ok()) return;
+  const RunConfig with = WithMachine(WithPauses(sorted->config, PausesIn(*run)), MachineOf(*run));
+  // All failures share the runs without pauses.
+  const RateComparison result = CompareRates(with, PlainRun(aimer_.ConfigOf(kCalibrationSeed)), failure, &trials_);
+  if (result.rates.RulesOutRandomness()) sorted->kind = FailureClass::kStall;
+  if (result.counterexample.has_value()) sorted->kind = FailureClass::kBug;
+}
+
 SortedFailure FailureSorter::Sort(const FailureGate& failure, const RunSummary& first) {
   SortedFailure sorted = Unsorted(failure, first);
   if (first.valid != Validity::kInvalid) return sorted;
@@ -93,6 +107,7 @@ SortedFailure FailureSorter::Sort(const FailureGate& failure, const RunSummary& 
     if (FailsWithShortPauses(failure, run, &sorted).value_or(true)) break;
     sorted.kind = FailureClass::kStall;
   }
+  if (sorted.kind == FailureClass::kStall) TestStall(failure, &sorted);
   return sorted;
 }
 

@@ -51,6 +51,7 @@ class FailureSorter {
   void TryMoreSeeds(const FailureGate& failure, OtherSeeds* others);
   // Returns nullopt if that is not known.
   std::optional<bool> FailsWithShortPauses(const FailureGate& failure, const RunSummary& run, SortedFailure* sorted);
+  void TestStall(const FailureGate& failure, SortedFailure* sorted);
 
   const std::map<uint64_t, RunSummary>& runs_;
   PauseAimer& aimer_;

@@ -48,7 +48,10 @@ void RemoveClients(Shrinker& shrinker);
 
 // serial_passes.cc
 void KeepLastTrial(Shrinker& shrinker);
+void KeepPausesOfPair(Shrinker& shrinker);
 void SimplifyTrial(Shrinker& shrinker);
+// The operations of all plans. A trial repeats them as often as its experiments need.
+size_t CountStepsOfTrials(const Trial& trial);
 
 // argument_pass.cc
 void LowerArguments(Shrinker& shrinker);

@@ -1,6 +1,7 @@
 #include "tools/search/pauses.h"
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include "tools/base/interrupt.h"
@@ -8,6 +9,7 @@
 #include "tools/run/cores.h"
 #include "tools/run/thread_schedule.h"
 #include "tools/search/changes.h"
+#include "tools/search/failure_rates.h"
 #include "tools/search/passes.h"
 #include "tools/search/source_text.h"
 
@@ -114,6 +116,41 @@ RunConfig PinnedResultOf(const Shrinker& shrinker) {
   return WithMachine(WithPauses(shrinker.Result(), PausesIn(shrinker.trial())), MachineOf(shrinker.trial()));
 }
 
+size_t CountPausesAndProperties(const Shrinker& shrinker) {
+  return shrinker.size().pauses + MachineOf(shrinker.trial()).size();
+}
+
+// The runs that lack one pause, or one property of the machine.
+std::vector<RunConfig> RunsWithoutOnePart(const Shrinker& shrinker) {
+  const RunConfig whole = PinnedResultOf(shrinker);
+  std::vector<RunConfig> runs;
+  for (size_t i = 0; i < shrinker.size().pauses; ++i) {
+    std::vector<Pause> pauses = PausesIn(shrinker.trial());
+    pauses.erase(pauses.begin() + static_cast<ptrdiff_t>(i));
+    runs.push_back(WithPauses(whole, pauses));
+  }
+  std::set<const MachineRow*> properties;
+  for (const Decision& use : MachineOf(shrinker.trial())) {
+    std::vector<Decision> machine = MachineOf(shrinker.trial());
+    std::erase_if(machine, [&](const Decision& each) { return MachineRowOfKey(each.key) == MachineRowOfKey(use.key); });
+    if (properties.insert(MachineRowOfKey(use.key)).second) runs.push_back(WithMachine(whole, machine));
+  }
+  return runs;
+}
+
+// One part of a real cause may only have changed the random numbers that the other parts need.
+bool DropRandomPart(Shrinker* shrinker, Trials* trials) {
+  constexpr size_t kMaxParts = 4;
+  constexpr size_t kSeedsOfPart = 15;
+  const std::vector<RunConfig> runs = RunsWithoutOnePart(*shrinker);
+  return runs.size() > 1 && runs.size() <= kMaxParts && std::ranges::any_of(runs, [&](const RunConfig& without) {
+           const RateComparison part =
+               CompareRates(PinnedResultOf(*shrinker), without, shrinker->failure(), trials, kSeedsOfPart);
+           return part.counterexample.has_value() && part.rates.without.count * 2 > part.rates.with.count &&
+                  shrinker->Try(*part.counterexample);
+         });
+}
+
 absl::Status PassingRunError() { return absl::FailedPreconditionError("This run does not fail."); }
 
 }  // namespace
@@ -147,9 +184,29 @@ PauseCause EmptyPauseCause(const RunConfig& config) {
   return cause;
 }
 
-std::optional<PauseCause> RemainingPauses(const Shrinker& shrinker) {
-  const size_t count = shrinker.size().pauses + MachineOf(shrinker.trial()).size();
+std::optional<FailureRates> ShrinkAndTestPauses(Shrinker* shrinker, Trials* trials) {
+  constexpr size_t kRerunSeedsOfCluster = 22;  // each needs its own start
+  const bool is_reserved = CountPausesAndProperties(*shrinker) > 0;
+  trials->BeginPhase(is_reserved ? 0.75 : 1);
+  shrinker->Shrink();
+  trials->BeginPhase(1);
+  if (CountPausesAndProperties(*shrinker) == 0) {
+    if (is_reserved && !shrinker->is_finished()) shrinker->Shrink();
+    return std::nullopt;
+  }
+  const size_t seeds = EmptyPauseCause(shrinker->best()).is_of_cluster ? kRerunSeedsOfCluster : kMaxRerunSeeds;
+  for (;;) {
+    const RunConfig with = PinnedResultOf(*shrinker);
+    const RateComparison whole = CompareRates(with, PlainRun(with), shrinker->failure(), trials, seeds);
+    if (whole.counterexample.has_value()) shrinker->Adopt(*whole.counterexample);
+    if (whole.counterexample.has_value() || !DropRandomPart(shrinker, trials)) return whole.rates;
+  }
+}
+
+std::optional<PauseCause> RemainingPauses(const Shrinker& shrinker, std::optional<FailureRates> reruns) {
+  const size_t count = CountPausesAndProperties(shrinker);
   PauseCause cause = EmptyPauseCause(shrinker.best());
+  cause.reruns = reruns;
   if (count == 0 || (cause.is_of_cluster && count > kMaxShortenedPauses)) return std::nullopt;
   cause.is_smallest = shrinker.is_finished() && count <= kMaxShortenedPauses;
   cause.events = Watch(PinnedResultOf(shrinker), shrinker.failure(), &cause.machine);
@@ -176,12 +233,17 @@ absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, Other
     trials->RunEach(1, [&](size_t) { return simpler; }, {.wants_details = true}, check, true);
   }
   if (!trials->failure().ok()) return trials->failure();
-  if (!fails_anyway) shrinker->Shrink();
-  if (!fails_anyway) found.cause.pauses = RemainingPauses(*shrinker);
+  const std::optional<FailureRates> reruns = fails_anyway ? std::nullopt : ShrinkAndTestPauses(shrinker, trials);
+  if (!fails_anyway) found.cause.pauses = RemainingPauses(*shrinker, reruns);
   if (found.cause.pauses.has_value()) {
     found.smallest = PinnedResultOf(*shrinker);
   } else if (EmptyPauseCause(config).is_of_cluster) {
     return absl::NotFoundError("No pause explains the failure.");
+  } else if (reruns.has_value()) {
+    found.smallest = PinnedResultOf(*shrinker);
+    found.cause.pauses = EmptyPauseCause(config);
+    found.cause.pauses->kind = PauseCause::Kind::kRandomNumbers;
+    found.cause.pauses->reruns = reruns;
   } else {
     found.cause.pauses = WhatElseDecides(config, failure, others, trials);
   }

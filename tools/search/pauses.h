@@ -17,9 +17,12 @@ struct FoundPauses {
 
 // A cause with only the fields that follow from the run's configuration.
 PauseCause EmptyPauseCause(const RunConfig& config);
+// Shrinks, and then tests the remaining pauses and properties of the machine (failure_rates.h). The shrinker's result
+// loses those that only change random numbers, and then has another seed. nullopt if none had remained.
+std::optional<FailureRates> ShrinkAndTestPauses(Shrinker* shrinker, Trials* trials);
 // The pauses and the machine of the shrinker's result, from one more run. nullopt if the result has neither, or if it
 // is a run of a cluster with too many to name.
-std::optional<PauseCause> RemainingPauses(const Shrinker& shrinker);
+std::optional<PauseCause> RemainingPauses(const Shrinker& shrinker, std::optional<FailureRates> reruns);
 
 // A test "always fails" only after so many seeds.
 inline constexpr uint64_t kSeedsOfAlways = 20;

@@ -41,7 +41,7 @@ RunSize SizeOf(const RunConfig& config, const Trial& trial) {
   // A trial injects its own faults. The history has two entries for each beginning and each end.
   const auto of_trials =
       config.has_trials && trial.history ? std::ranges::count(trial.history->ops(), kNemesis, &Op::process) / 4 : 0;
-  return {.operations = trial.summary.operations,
+  return {.operations = config.has_trials ? CountStepsOfTrials(trial) : trial.summary.operations,
           .faults = static_cast<size_t>(std::ranges::count_if(config.faults, IsBeginning) + of_trials) +
                     (StartCrashOf(config).has_value() ? 1 : 0),
           .fault_acts = config.faults.size(),
@@ -145,9 +145,9 @@ void Shrinker::Shrink() {
   const bool has_steps = !is_command && !best_.has_trials;
   if (best_.has_trials) {
     const Pass last = {"last trial", KeepLastTrial};
-    once({last, start_crash, no_pauses, {"pinned pauses", PinBriefPauses}, last});
+    once({last, start_crash, no_pauses, {"pinned pauses", PinBriefPauses}, {"overlap pauses", KeepPausesOfPair}, last});
     if (steps_.size() > 1) RunPass(steps);
-    once({{"gaps", CloseGaps}, {"trial", SimplifyTrial}, calm, {"brief pauses", RemoveBriefPauses}});
+    once({{"gaps", CloseGaps}, calm, {"brief pauses", RemoveBriefPauses}, {"trial", SimplifyTrial}, calm});
     has_minimal_faults = size_.faults <= 1;
   }
   if (has_steps) {
@@ -305,6 +305,11 @@ std::optional<size_t> Shrinker::Try(size_t count, Trials::Make make, const MissL
 
 std::optional<size_t> Shrinker::TryAll(const std::vector<RunConfig>& candidates) {
   return Try(candidates.size(), [&](size_t i) { return candidates[i]; });
+}
+
+void Shrinker::Adopt(const RunConfig& config) {
+  absl::StatusOr<Trial> trial = trials_->Required(config);
+  if (trial.ok() && failure_.IsIn(trial->summary)) Accept(config, *std::move(trial));
 }
 
 void Shrinker::RemoveIndexes(std::vector<double> need, size_t limit,

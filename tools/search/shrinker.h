@@ -85,6 +85,8 @@ class Shrinker {
   std::optional<size_t> Try(size_t count, Trials::Make make, const MissListener& on_miss = nullptr);
   std::optional<size_t> TryAll(const std::vector<RunConfig>& candidates);
   bool Try(const RunConfig& config) { return TryAll({config}).has_value(); }
+  // Accepts a run that is known to have the failure, also if time has run out.
+  void Adopt(const RunConfig& config);
   // Minimizes `items`, as in Minimize, with at most `limit` candidates. `keep` makes the candidate with some of them.
   template <typename Item, typename Keep>
   void Remove(const std::vector<Item>& items, std::vector<double> need, Keep keep, size_t limit = SIZE_MAX) {

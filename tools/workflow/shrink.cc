@@ -33,7 +33,8 @@ void PointToSmaller(const std::string& larger, const ShrunkRun& smaller) {
 }
 
 // Runs the smallest run once more. The error is "out of range" if a snapshot misled the search.
-absl::StatusOr<StoredRun> StoreSmallest(const Shrinker& shrinker, const Trials& trials, const std::string& store,
+absl::StatusOr<StoredRun> StoreSmallest(const Shrinker& shrinker, const Trials& trials,
+                                        const std::optional<FailureRates>& reruns, const std::string& store,
                                         const Console& console) {
   StatusLine progress(console);
   progress.Show("Storing the smallest run");
@@ -48,7 +49,7 @@ absl::StatusOr<StoredRun> StoreSmallest(const Shrinker& shrinker, const Trials& 
           "The smaller run did not fail again, so it depends on something outside the simulation. Try "
           "`gyre test --doublecheck`.");
     }
-    const std::optional<PauseCause> pauses = Interrupted() ? std::nullopt : RemainingPauses(shrinker);
+    const std::optional<PauseCause> pauses = Interrupted() ? std::nullopt : RemainingPauses(shrinker, reruns);
     const absl::Status added = pauses ? WritePauses(directory, *pauses) : absl::OkStatus();
     if (!added.ok()) console.Complain(added);
     return shrinker.has_minimal_faults ? WriteFileAtomically(Concat(directory, "/", kShrunkFile), "")
@@ -81,7 +82,7 @@ absl::StatusOr<ShrunkRun> ShrinkStored(const std::string& place, const Recorded&
     return absl::AbortedError(
         Concat(begun.message(), "\nSee what changed: ", ProgramName(), " replay ", ShellWord(place)));
   if (!begun.ok()) return begun;
-  shrinker.Shrink();
+  const std::optional<FailureRates> reruns = ShrinkAndTestPauses(&shrinker, &trials);
   progress.Clear();
   ShrunkRun shrunk = {.before = shrinker.original_size(),
                       .after = shrinker.size(),
@@ -94,7 +95,7 @@ absl::StatusOr<ShrunkRun> ShrinkStored(const std::string& place, const Recorded&
                       .passes = shrinker.tallies(),
                       .thresholds = shrinker.thresholds};
   request.on_shrunk(shrunk);
-  const absl::StatusOr<StoredRun> run = StoreSmallest(shrinker, trials, request.store, console);
+  const absl::StatusOr<StoredRun> run = StoreSmallest(shrinker, trials, reruns, request.store, console);
   if (absl::IsOutOfRange(run.status()) && request.uses_snapshots) {
     console.Print(kSnapshotDiffers);
     ShrinkRequest without_snapshots = request;

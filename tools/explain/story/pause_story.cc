@@ -134,6 +134,25 @@ std::vector<std::string> MachineInWords(const PauseCause& cause) {
   });
 }
 
+std::string RatesInWords(const FailureRates& rates, const char* cause) {
+  return Concat("With other random numbers, ", rates.with.count, " of ", Counted(rates.with.of, "run"), " failed with ",
+                cause, ", and ", rates.without.count, " of ", rates.without.of, " without");
+}
+
+// A single pause has been compared with none, so it is needed even if a shorter one might do.
+bool NamesNeededPauses(const PauseCause& cause) {
+  const auto count = std::ranges::count_if(cause.events, &ThreadEvent::is_pause) + std::ssize(cause.machine) +
+                     std::ssize(cause.disturbances);
+  return cause.is_smallest || (count == 1 && cause.reruns.has_value() && cause.reruns->is_raised);
+}
+
+std::string EvidenceInWords(const PauseCause& cause) {
+  if (!cause.reruns.has_value()) return "";
+  if (cause.reruns->without.of == 0) return " Time ran out before gyre could test whether only random numbers matter.";
+  return Concat(" ", RatesInWords(*cause.reruns, "that cause"),
+                cause.reruns->RulesOutRandomness() ? "." : ". So it may only have changed the random numbers.");
+}
+
 std::string PausesInWords(const PauseCause& cause, const std::string& directory) {
   const auto [pauses, others] = PausesOf(cause);
   std::vector<std::string> clauses;
@@ -162,15 +181,22 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
   std::vector<std::string> machine = MachineInWords(cause);
   if (machine.size() > kMaxDetailedPauses) machine = {Concat("the machine varies in ", machine.size(), " ways")};
   clauses.insert(clauses.end(), machine.begin(), machine.end());
+  if (!NamesNeededPauses(cause)) {
+    return Concat(
+        "The search for the cause did not finish, so nothing here is known to be needed. In the smallest "
+        "failing run so far, ",
+        absl::StrJoin(clauses, ", and "), ".");
+  }
   const bool has_only_pauses = disturbances == 0 && cause.machine.empty();
   const char* const otherwise = !has_only_pauses              ? " Otherwise it passes."
                                 : pauses.size() + others == 1 ? " Without that pause, it passes."
                                                               : " Without those pauses, it passes.";
-  return Concat(
-      cause.is_of_cluster ? "The run fails when " : "The test fails when ", absl::StrJoin(clauses, ", and "),
-      sum < kBriefPause && !pauses.empty() && has_only_pauses ? ", just long enough for other threads to run first."
-                                                              : ".",
-      cause.is_smallest ? otherwise : " The search did not finish, so fewer or shorter pauses may be enough.");
+  return Concat(cause.is_of_cluster ? "The run fails when " : "The test fails when ", absl::StrJoin(clauses, ", and "),
+                sum < kBriefPause && !pauses.empty() && has_only_pauses
+                    ? ", just long enough for other threads to run first."
+                    : ".",
+                otherwise, cause.is_smallest ? "" : " The search did not finish, so a shorter pause may be enough.",
+                EvidenceInWords(cause));
 }
 
 std::string AdviceToCompare(const PauseCause& cause) {
@@ -193,6 +219,7 @@ Moment MomentOf(const PauseRow& row, const std::string& directory) {
 
 void AddToClusterStory(const PauseCause& cause, Story* story) {
   story->why = Concat(PauseSentence(cause), story->why.empty() || !story->printed.empty() ? "" : " " + story->why);
+  if (!NamesNeededPauses(cause)) return;
   std::vector<Moment>& moments = story->moments;
   std::vector<const ThreadEvent*> pauses;
   for (const ThreadEvent& event : cause.events) {
@@ -227,6 +254,7 @@ std::string DelaySentence(const PauseCause& cause, std::string_view separator) {
   const std::optional<Duration> delay = NeededDelay(cause);
   const auto is_fault = [](const Disturbance& each) { return each.kind == Disturbance::Kind::kFault; };
   if (cause.kind != PauseCause::Kind::kPauses || !delay || std::ranges::any_of(cause.disturbances, is_fault)) return "";
+  if (cause.reruns.has_value() && !NamesNeededPauses(cause)) return "";
   if (*delay == Duration() && !cause.machine.empty()) return "";
   if (*delay == Duration()) return Concat("This is an ordering bug: it needs no noticeable delay.", separator);
   return Concat("The failure needs a total delay of ", cause.is_smallest ? "" : "at most ", LengthInWords(*delay), ".",
@@ -239,8 +267,10 @@ std::string PauseSentence(const PauseCause& cause) {
     case PauseCause::Kind::kPauses:
       return PausesInWords(cause, directory);
     case PauseCause::Kind::kRandomNumbers:
-      return "The failure depends on random numbers, such as those that set a map's iteration order. The test fails "
-             "without any pause, and other seeds pass.";
+      return Concat(
+          "The failure depends on random numbers, such as those that set a map's iteration order. The test fails "
+          "without any pause, and other seeds pass.",
+          cause.reruns ? Concat(" ", RatesInWords(*cause.reruns, "the pauses and the machine of the seed"), ".") : "");
     case PauseCause::Kind::kPlainOrder:
       if (const std::vector<std::string> clauses = MachineInWords(cause); !clauses.empty()) {
         return Concat("The test fails without any pause. It passes when ", clauses[0], ".");
@@ -262,6 +292,7 @@ std::string PauseSentence(const PauseCause& cause) {
 
 std::string PauseTable(const PauseCause& cause) {
   if (cause.kind == PauseCause::Kind::kAlways) return AdviceToCompare(cause);
+  if (!cause.is_smallest && PausesOf(cause).named.size() > kMaxDetailedPauses) return "";
   if (std::string race = RaceTable(cause.events); !race.empty()) return race;
   const std::string& directory = cause.directory;
   std::vector<std::array<std::string, 4>> cells;

@@ -73,10 +73,14 @@ static void ListFields(MachineEvent& of, auto visit) {
   visit("line", of.line.number), visit("earlier_file", of.earlier.file), visit("earlier_line", of.earlier.number);
 }
 
+static void ListFields(FailureRates& of, auto visit) {
+  visit("with", of.with), visit("without", of.without), visit("is_raised", of.is_raised);
+}
+
 static void ListFields(PauseCause& of, auto visit) {
   visit("kind", of.kind), visit("seeds", of.seeds), visit("is_smallest", of.is_smallest);
   visit("unsupported", of.unsupported), visit("events", of.events), visit("disturbances", of.disturbances);
-  visit("machine", of.machine);
+  visit("machine", of.machine), visit("reruns", of.reruns);
 }
 
 Json ToJson(const PauseCause& cause) { return EncodeFields(cause); }

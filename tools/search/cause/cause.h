@@ -117,6 +117,16 @@ struct DeliveryGap {
 
 inline constexpr char kPausesFile[] = "pauses.json";
 
+// The failures of runs with other random numbers, with and without the pauses and the machine of a failing run.
+struct FailureRates {
+  Share with;
+  Share without;
+  bool is_raised = false;  // by more than coincidence explains
+
+  // A failure that one seed in 20 has at random shows in 95% of such experiments.
+  bool RulesOutRandomness() const { return is_raised || (without.count == 0 && without.of >= 60); }
+};
+
 struct PauseCause {
   enum class Kind : uint8_t {
     kPauses,         // the run passes without them, on the plain machine
@@ -129,6 +139,7 @@ struct PauseCause {
   Kind kind = Kind::kPauses;
   uint64_t seeds = 0;                     // that were tried, for kAlways
   bool is_smallest = false;               // no pause can be removed or shortened
+  std::optional<FailureRates> reruns;     // older files have none
   std::vector<ThreadEvent> events;        // the pauses, and what threads did around them
   std::vector<MachineEvent> machine;      // that the failure needs; for kPlainOrder, with which the run passes
   std::vector<Disturbance> disturbances;  // that the failure needs, in a run with containers

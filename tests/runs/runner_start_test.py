@@ -99,6 +99,15 @@ class RunnerStart(runs.RunsTestCase):
         self.write("runner.py", RUNNER.replace("helper, ", ""))
         self.assertIn("too late", self.gyre("replay", status=1).out)
 
+    @runs.long
+    def test_the_test_of_a_cause_redraws_the_random_numbers_of_the_start(self):
+        self.write_suite(RACE.replace("assert done,", "import helper\nassert done or helper.coin > 85,"))
+        self.write("helper.py", "import os\ncoin = os.urandom(1)[0]\n")
+        self.write("runner.py", "import helper\n" + RUNNER)
+        self.search("2-300", *PYTHON, "runner.py", status=1)
+        reruns = json.loads(self.read("store/latest/pauses.json"))["reruns"]
+        self.assertTrue(0 < reruns["with"]["count"] < reruns["with"]["of"], reruns)
+
     def test_a_suite_without_waits_runs_whole_in_the_first_seed_of_a_block(self):
         self.write_suite("")
         self.write("runner.py", RUNNER.replace("assert ", "_ = "))

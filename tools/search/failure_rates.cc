@@ -11,9 +11,10 @@ constexpr double kClearLevel = 0.005;
 constexpr double kFinalLevel = 0.05;
 constexpr size_t kSeedsOfFirstRound = 5;
 
-// Seeds of one block share the random numbers of their start, and a block has at most 32 seeds.
+// An interpreter seeds its generator during its start, so each run needs its own start.
 RunConfig WithRerunSeed(RunConfig config, size_t i) {
-  config.seed = 1002 + 64 * i;
+  config.seed = 1001 + i * config.seeds_per_start;
+  if (config.runner_start.loads > 0) config.runner_start.seed = config.seed;
   return config;
 }
 

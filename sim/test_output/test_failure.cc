@@ -117,7 +117,10 @@ TestResults ReadResults(Lines lines, const std::vector<std::string>& reports) {
   ReadNpmScript(lines, &console);
   TestResults reported = ReadReports(reports);
   for (const std::string& file : reported.unended) {
-    // Node.js lists the file itself if none of its tests has failed.
+    console.extent = SuiteExtent::kPart;
+    // Node.js names the file of each failed test. Without such a test, the file's exit status has decided.
+    const std::string place = Concat(file.substr(file.rfind('/') + 1), ":");
+    if (std::ranges::none_of(lines, [&](std::string_view line) { return Contains(line, place); })) continue;
     if (std::ranges::any_of(console.failures, [&](const TestFailure& each) { return file.ends_with(each.test); }))
       continue;
     console.failures.push_back(WithMessage(file, "its process ended before its tests did"));

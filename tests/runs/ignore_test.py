@@ -207,6 +207,9 @@ class Suites(runs.RunsTestCase):
             done = self.search("node --test")
             self.assertEqual(done.status, 1, str(done))
             self.assertIn("Not ignored: ", done.out)
+        self.write("shop.test.js", "require('node:test').test('known', () => { throw new Error('slow'); });\n")
+        self.write("other.test.js", "require('node:test').test('exits', () => process.exit(0));\n")
+        self.assertEqual(self.search("node --test").status, 2)
 
     @runs.languages
     def test_a_runner_with_a_plugin_sees_no_option_and_can_set_its_title(self):

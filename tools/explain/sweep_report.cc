@@ -191,8 +191,8 @@ std::string SweepReport::Summary() const {
     for (const auto& [key, group] : *groups) {
       const std::string& name = group.name;
       if (!group.assumes.empty()) continue;
-      if (group.is_announced && group.count > 1) {
-        out += Concat("  ", ShortName(name), ", ", group.count, " seeds:", group.seeds,
+      if (group.is_announced && (group.count > 1 || groups->size() > 1)) {
+        out += Concat("  ", ShortName(name), ", ", Counted(group.count, "seed"), ":", group.seeds,
                       group.count > kListedSeeds ? " ...\n" : "\n");
       }
       if (group.is_announced) continue;

@@ -41,6 +41,7 @@ class TrialMasks {
   Json::Array OutcomeWithIds(const KeyRun& run, const TrialCalls& calls);
   // The fields in which those two have replaced a value: "look.orders.id".
   const std::set<std::string>& masked() const { return masked_; }
+  const std::set<std::string>& ignored() const { return tokens_.ignored(); }
   void AddTo(KnownValues* known) const;
 
  private:

@@ -52,6 +52,7 @@ void SerialJudge::Add(const SerialTrial& trial) {
     for (const std::string& f : std::set{run.steps.back().f, run.steps.end()[-2].f}) ++overlaps_[f];
   }
   if (trial.kind != kWalkTrial) masked_.insert(check.masks().masked().begin(), check.masks().masked().end());
+  ignored_.insert(check.masks().ignored().begin(), check.masks().ignored().end());
   check.masks().AddTo(&known_);
   known_.cured = check.cured();
 }
@@ -95,6 +96,7 @@ Verdict SerialJudge::Result() const {
                                     {"interruption-count", interruption_count_},
                                     {"overlaps", Json::Object(overlaps_.begin(), overlaps_.end())},
                                     {"masked", Json::Array(masked_.begin(), masked_.end())},
+                                    {"ignored", Json::Array(ignored_.begin(), ignored_.end())},
                                     {"unstable", Json::Array(unexplained.begin(), unexplained.end())},
                                     {"retried", std::move(cured)}});
   Settle(&verdict);

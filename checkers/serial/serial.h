@@ -51,6 +51,7 @@ class SerialJudge {
   int64_t interruption_count_ = 0;
   std::set<std::string> spoiled_;
   std::set<std::string> masked_;
+  std::set<std::string> ignored_;
   std::map<std::string, std::string> cured_;  // a refusal that ended after a wait, by operation
 };
 

@@ -47,7 +47,10 @@ void TrialTokens::CountNames(const Json& value, const KeyRun& run) {
 
 Json TrialTokens::Mapped(const TrialCall& call, const KeyRun& run, Replace replace) const {
   if (IsError(call)) return kErrorMask;
-  if (std::ranges::count(options_.ignore, call.f) > 0) return "<ignored>";
+  if (std::ranges::count(options_.ignore, call.f) > 0) {
+    ignored_.insert(call.f);
+    return "<ignored>";
+  }
   return call.outcome == OpType::kOk ? MappedValue(call.value, {call.f}, run, replace) : "<refused>";
 }
 
@@ -86,7 +89,10 @@ Json TrialTokens::MappedObject(const Json& object, const std::string& field, con
     const std::string name = WithoutKey(given, run);
     const std::string own = Concat(field, ".", name);
     const auto is_ignored = [&](const std::string& each) { return own == each || own.ends_with(Concat(".", each)); };
-    if (std::ranges::any_of(options_.ignore, is_ignored)) continue;
+    if (std::ranges::any_of(options_.ignore, is_ignored)) {
+      ignored_.insert(own);
+      continue;
+    }
     const bool may_be_id = names_.at(name) != nullptr || std::ranges::all_of(name, absl::ascii_isdigit);
     members.emplace_back(Json::Array{may_be_id ? MappedValue(name, {field + ".(name)"}, run, replace) : name,
                                      MappedValue(value, {may_be_id ? field + ".*" : own}, run, replace)});

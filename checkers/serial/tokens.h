@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -45,6 +46,8 @@ class TrialTokens {
   // The result with "$key" for the key, with sorted lists, and without ignored fields.
   Json Mapped(const TrialCall& call, const KeyRun& run, Replace replace) const;
   std::vector<ResultToken> Of(const TrialCall& call, const KeyRun& run) const;
+  // The operations and fields that the option `ignore` has matched so far.
+  const std::set<std::string>& ignored() const { return ignored_; }
 
  private:
   Json MappedValue(const Json& value, TokenPlace place, const KeyRun& run, Replace replace) const;
@@ -53,6 +56,7 @@ class TrialTokens {
 
   const SerialOptions& options_;
   std::map<std::string, const KeyRun*> names_;  // the only run that has each name, or nullptr if there are several
+  mutable std::set<std::string> ignored_;
 };
 
 // The steps and all observations.

@@ -10,6 +10,7 @@ namespace gyre {
 namespace {
 
 constexpr size_t kMaxDifferences = 3;  // for each order
+constexpr size_t kReadableBytes = 30;
 
 TrialCalls FirstSteps(const KeyRun& run, size_t count) {
   TrialCalls calls = WithCalls({}, run.steps);
@@ -119,6 +120,10 @@ Json TrialCheck::OrderOf(const KeyRun& serial, Json::Array differences) const {
   Json::Array steps;
   for (size_t i = trial_.prefix; i < serial.steps.size(); ++i) steps.emplace_back(uint64_t{serial.steps[i].invoke});
   const uint64_t count = differences.size();
+  // The first difference is the headline, and two long hashes say little.
+  std::stable_partition(differences.begin(), differences.end(), [](const Json& each) {
+    return std::min(each.Find("got")->Dump().size(), each.Find("expected")->Dump().size()) <= kReadableBytes;
+  });
   differences.resize(std::min(differences.size(), kMaxDifferences));
   return Json::ObjectOf({{"steps", std::move(steps)}, {"count", count}, {"differences", std::move(differences)}});
 }

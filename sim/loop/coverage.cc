@@ -118,7 +118,8 @@ void ReadExercise(const Json& json, Coverage* coverage) {
 }
 
 constexpr std::pair<const char*, std::set<std::string> TrialsSeen::*> kListsOfTrials[] = {
-    {"masked", &TrialsSeen::masked}, {"unstable", &TrialsSeen::unstable}, {"retried", &TrialsSeen::retried}};
+    {"masked", &TrialsSeen::masked}, {"ignored", &TrialsSeen::ignored},
+    {"unstable", &TrialsSeen::unstable}, {"retried", &TrialsSeen::retried}};
 
 }  // namespace
 

@@ -121,6 +121,7 @@ Json ToJson(const ErrorCounts& counts);
 struct TrialsSeen {
   std::map<std::string, uint64_t> overlaps = {};  // by operation
   std::set<std::string> masked = {};              // the fields with ids or times
+  std::set<std::string> ignored = {};             // by an option
   std::set<std::string> unstable = {};            // the fields in which equal serial runs differ
   std::set<std::string> retried = {};             // "add: HTTP 429", for a refusal that ended after a wait
 

@@ -96,7 +96,9 @@ class Serial(runs.RunsTestCase):
         done = self.generated(1, "random", status=None)
         self.assertRegex(flat(done.out), r"Equal serial runs differ in look\.luck|look\.luck is .* rare")
         self.assertIn(done.status, (0, 2))
-        self.assertNotIn("luck", self.generated(1, "random", status=0, options={"ignore": ["luck"]}).out)
+        out = flat(self.generated(1, "random", status=0, options={"ignore": ["luck"]}).out)
+        self.assertIn("ignored look.luck", out)
+        self.assertNotIn("Warning", out)
 
     def test_a_workload_that_checks_nothing_is_unknown(self):
         self.assertIn("on other keys have changed an observation: look.", flat(self.generated(1, "shared", status=2).out))

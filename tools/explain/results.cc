@@ -413,6 +413,7 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
         std::pair("errors", ErrorsText(summary.coverage.errors)), std::pair("checker", Checker(result)),
         std::pair("overlaps", OverlapsText(summary.coverage.trials)),
         std::pair("masked", ListInSummary(summary.coverage.trials.masked)),
+        std::pair("ignored", ListInSummary(summary.coverage.trials.ignored)),
         std::pair("retried", RetriedText(summary.coverage.trials)), std::pair("stable", StableLatencies(result)),
         std::pair("assertions", AssertionsText(result)),
         std::pair("properties", result.properties ? CheckedEventsText(*result.properties) : ""),

@@ -174,6 +174,7 @@ std::string SweepExercise::Text() const {
   text += ErrorLine();
   for (const auto& [label, line] : {std::pair("Overlaps: ", OverlapsText(trials_)),
                                     {"Masked as ids or times: ", ListInSummary(trials_.masked)},
+                                    {"Ignored: ", ListInSummary(trials_.ignored)},
                                     {"Refused, and accepted after a wait: ", RetriedText(trials_)}}) {
     if (!line.empty()) text += Concat(label, line, "\n");
   }

@@ -10,7 +10,11 @@ namespace gyre {
 
 std::string ListInSummary(const std::set<std::string>& items) {
   constexpr size_t kListColumns = 300;
-  return Shortened(EscapeForTerminal(absl::StrJoin(items, ", ")), kListColumns);
+  std::string text;
+  size_t left = items.size();
+  for (auto item = items.begin(); left > 0 && text.size() < kListColumns; ++item, --left)
+    text += Concat(text.empty() ? "" : ", ", Shortened(EscapeForTerminal(*item), kListColumns));
+  return left == 0 ? text : Concat(text, ", and ", left, " more in the JSON");
 }
 
 std::string OverlapsText(const TrialsSeen& seen) {

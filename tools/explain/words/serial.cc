@@ -97,7 +97,9 @@ void AddUnconfirmedDifference(Facts& facts, AnomalyWords* words) {
 
 constexpr AnomalyRow kSerialAnomalies[] = {
     {"concurrent-error", "", "", AddConcurrentError},
-    {"differs-after-faults", "", "", AddDifferenceAfterFaults},
+    {"differs-after-faults", "",
+     " If a restart may change that field, as it does a term or an epoch, add it to the checker option \"ignore\".",
+     AddDifferenceAfterFaults},
     {"keys-interfere", "",
      ". Build all names from the operation's \"key\" and observe only that key's state, or add the field to the "
      "checker option \"ignore\"",

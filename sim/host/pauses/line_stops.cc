@@ -418,7 +418,7 @@ LineStops::Stop LineStops::OnBreakpoint(Thread& thread, Breakpoint& breakpoint) 
   const bool is_point = breakpoint.is_pause_point();
   if (Space& space = SpaceOf(thread); is_point && windows_ != nullptr) {
     breakpoint.pause_hits_left = 0;
-    space.unarmed.push_back(breakpoint.address);
+    space.unarmed.Add(breakpoint.sites.back().name, breakpoint.address);
   } else if (is_point) {
     space.hits.Spend(thread.tid, breakpoint, draws_.first_hits(), !CouldOthersRun(node_), &space.breakpoints);
     space.hits.ApplyBudget(node_, thread, &space.breakpoints);

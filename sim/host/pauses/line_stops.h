@@ -105,7 +105,7 @@ class LineStops {
     bool has_threads = false;
     bool seeks_python = false;       // at its next digested system call
     std::optional<Duration> window;  // for which its sites are armed
-    std::vector<uint64_t> unarmed;   // the addresses of breakpoints that a later window may arm
+    UnarmedSites unarmed;            // of breakpoints
   };
   // The reports of a site of the Java agent since the site last rested.
   struct JavaReports {

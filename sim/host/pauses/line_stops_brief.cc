@@ -1,5 +1,4 @@
 // The methods of LineStops that keep each kind of site in step with the node's PauseWindows (line_stops.h).
-#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -12,7 +11,7 @@ void LineStops::ArmForWindow(Space& space, Breakpoint& breakpoint) {
   const LineTable::Site& site = breakpoint.sites.back();
   if (site.is_near_call || !windows_->IsCandidate(site.name, breakpoint.table->sites.size())) return;
   breakpoint.pause_hits_left = windows_->IsArmed(site.name) ? 1 : 0;
-  if (breakpoint.pause_hits_left == 0) space.unarmed.push_back(breakpoint.address);
+  if (breakpoint.pause_hits_left == 0) space.unarmed.Add(site.name, breakpoint.address);
 }
 
 void LineStops::FollowWindow(const Thread& thread) {
@@ -23,13 +22,12 @@ void LineStops::FollowWindow(const Thread& thread) {
   Space& space = SpaceOf(thread);
   if (!space.pauses || std::exchange(space.window, windows_->window()) == windows_->window()) return;
   std::vector<Breakpoint*> armed;
-  for (const uint64_t address : std::exchange(space.unarmed, {})) {
+  for (const uint64_t address : space.unarmed.Take(*windows_, false)) {
     Breakpoint* const breakpoint = space.breakpoints.At(address);
     if (breakpoint == nullptr || breakpoint->is_pause_point()) continue;
     ArmForWindow(space, *breakpoint);
     if (breakpoint->is_pause_point() && !breakpoint->is_set) armed.push_back(breakpoint);
   }
-  std::ranges::sort(armed, {}, &Breakpoint::address);
   Breakpoints::Update(thread.tid, armed);
   if (space.python.has_value()) space.python->ArmForWindow(thread.tid);
   if (node_.watch != nullptr && windows_->HasPinnedPause()) WatchAll(thread);

@@ -71,6 +71,7 @@ void PauseWindows::BeginWindow(Duration window, bool follows_fault) {
   for (; sites > 0 && !resting_.empty(); --sites) {
     std::swap(resting_[draw.Below(resting_.size())], resting_.back());
     is_resting_.erase(resting_.back());
+    woken_.push_back(resting_.back());
     resting_.pop_back();
   }
   // A container's first process is gyre's init.

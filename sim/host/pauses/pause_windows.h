@@ -30,6 +30,9 @@ class PauseWindows {
   bool IsPinned(uint64_t site) const { return pinned_sites_.contains(static_cast<uint32_t>(site)); }
   // Whether the next visit to a candidate is a point.
   bool IsArmed(uint64_t site) const;
+  // The sites whose rest has ended, in that order.
+  const std::vector<uint64_t>& woken() const { return woken_; }
+  bool ArmsOnlyWokenSites() const { return settings().pinned.empty() && !settings().visits_all; }
   // Returns nullopt unless the site was armed.
   std::optional<LinePoint> Visit(uint64_t site);
 
@@ -53,6 +56,7 @@ class PauseWindows {
   int64_t saved_turns_ = 0;      // for the next fault
   uint64_t calls_to_point_ = 0;  // 0: this window has no further point at a call
   std::vector<uint64_t> resting_;
+  std::vector<uint64_t> woken_;
   // These are looked up only.
   absl::flat_hash_set<uint64_t> is_resting_;
   absl::flat_hash_map<uint64_t, uint64_t> maps_;  // by site: the Go map of its last point

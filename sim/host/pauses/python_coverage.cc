@@ -120,8 +120,9 @@ void PythonCoverage::FindPointer(const Thread& thread, PointerSearch& search) {
 void PythonCoverage::Mark(pid_t tid, const PythonCode& code) {
   const bool has_sites = windows_ != nullptr && own_->Has(code.file);
   WriteMarks(tid, code, [&](int64_t line) {
-    const bool is_armed = has_sites && windows_->IsArmed(SiteOf(code.file, line));
-    if (has_sites && !is_armed && windows_->IsCandidate(SiteOf(code.file, line))) unarmed_.insert(code.bytecodes);
+    const uint64_t site = has_sites ? SiteOf(code.file, line) : 0;
+    const bool is_armed = has_sites && windows_->IsArmed(site);
+    if (has_sites && !is_armed && windows_->IsCandidate(site)) unarmed_.Add(site, code.bytecodes);
     return (report_ != nullptr && !report_->files[code.file][line]) || IsPrinted(code.file, line) || is_armed ||
            watched_jumps_ > 0;
   });
@@ -155,7 +156,9 @@ void PythonCoverage::StartPauses(const Thread& thread, const PauseWindows* windo
 }
 
 void PythonCoverage::ArmForWindow(pid_t tid) {
-  for (const uint64_t address : std::exchange(unarmed_, {})) {
+  if (windows_ == nullptr) return;
+  // A watch marks every line, and the next window must clear those marks.
+  for (const uint64_t address : unarmed_.Take(*windows_, node_->watch != nullptr)) {
     if (const auto found = marked_.find(address); found != marked_.end()) Mark(tid, found->second);
   }
 }
@@ -217,7 +220,7 @@ void PythonCoverage::OnJump(Thread& thread, absl::FunctionRef<void(const SourceL
   auto found = marked_.upper_bound(address);
   if (found == marked_.begin() || address >= EndOfBytecodes((--found)->second)) return;
   const PythonCode& code = found->second;
-  const std::vector<SourceLine> frames = PythonFrames(runtime_, thread);
+  const std::vector<SourceLine> frames = PythonFrames(runtime_, thread, 1);
   if (!frames.empty() && frames[0].file != code.file) {  // a library's code has taken the place of freed code
     ClearMarks(thread.tid, code);
     marked_.erase(found);

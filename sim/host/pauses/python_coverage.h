@@ -7,11 +7,11 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string_view>
 
 #include "sim/host/pauses/breakpoints.h"
 #include "sim/host/pauses/pause_windows.h"
+#include "sim/host/pauses/unarmed_sites.h"
 #include "sim/host/source/line_report.h"
 #include "sim/host/source/python_frames.h"
 
@@ -67,8 +67,8 @@ class PythonCoverage {
   std::map<uint32_t, uint64_t> last_printed_;  // by thread ordinal: its last bytecode in a printed line
 
   const PauseWindows* windows_ = nullptr;
-  std::set<uint64_t> unarmed_;  // keys of `marked_`, with lines that a later window may arm
-  int watched_jumps_ = 0;       // left
+  UnarmedSites unarmed_;   // its addresses are keys of `marked_`
+  int watched_jumps_ = 0;  // left
 
   // The search for the register that points to the next bytecode. Each jump stops until it ends.
   struct PointerSearch {

@@ -195,7 +195,7 @@ std::optional<PythonCode> RunningPythonCode(const PythonRuntime& runtime, const 
   return interpreter.IsCode(code, runtime.symbols) ? std::optional(interpreter.Describe(code)) : std::nullopt;
 }
 
-std::vector<SourceLine> PythonFrames(const PythonRuntime& runtime, const Thread& thread) {
+std::vector<SourceLine> PythonFrames(const PythonRuntime& runtime, const Thread& thread, size_t max_frames) {
   const pid_t pid = thread.process->pid;
   const PythonLayout* layout = LayoutOf(runtime, pid);
   if (layout == nullptr) return {};
@@ -204,6 +204,7 @@ std::vector<SourceLine> PythonFrames(const PythonRuntime& runtime, const Thread&
   uint64_t frame = interpreter.FrameOf(runtime.symbols.state, thread.ns_tid);
   for (int i = 0; frame != 0 && i < kMaxChainLength; ++i, frame = interpreter.CallerOf(frame)) {
     if (SourceLine line = interpreter.LineOf(frame); !line.file.empty()) lines.push_back(std::move(line));
+    if (lines.size() == max_frames) break;
   }
   return lines;
 }

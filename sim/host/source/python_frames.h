@@ -11,7 +11,7 @@
 namespace gyre {
 
 // The innermost first. Empty if the thread runs no Python code, or the layout of this version is not known.
-std::vector<SourceLine> PythonFrames(const PythonRuntime& runtime, const Thread& thread);
+std::vector<SourceLine> PythonFrames(const PythonRuntime& runtime, const Thread& thread, size_t max_frames = SIZE_MAX);
 
 // A code object: the body of a module, class or function.
 struct PythonCode {

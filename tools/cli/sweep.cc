@@ -82,28 +82,26 @@ SweepEnd CheckWithoutFaults(const ResolvedSweep& sweep, const KnownFailures& kno
   return {};
 }
 
-// With `saves`, the smaller run becomes a regression test. That comes before the report, whose runs may take long.
+// With `saves`, the smaller run becomes a regression test. The report comes first, because saving makes many more runs.
 void ShrinkFirstFailure(const SweepOptions& options, bool saves, const Console& console, SweepEnd* end) {
   ShrinkRequest request = {{options.pool, options.shrink_budget}, options.place.store};
   request.keeps_subject = !end->known.empty();  // a new failure must not shrink to a known one
-  std::string saved;
+  bool has_optional_fault = false;
   request.on_stored = [&](const ShrunkRun& shrunk) {
     end->shrunk = shrunk.directory;
+    has_optional_fault = shrunk.has_optional_fault;
     // The report names the assumption, or shows that there is none.
     const bool is_settled = shrunk.has_minimal_faults || !shrunk.has_optional_fault;
     if (end->is_assumed && is_settled && end->failures.AsObject().size() == 1) end->assumptions.clear();
-    // A saved failure would keep failing after the user has accepted its assumption.
-    if (saves && end->is_assumed && shrunk.has_optional_fault) {
-      saved = Concat("If this is a bug, keep it: ", ProgramName(), " save ", EscapeForTerminal(ShellWord(end->shrunk)),
-                     " seeds/NAME.json\n");
-      return;
-    }
-    saved = saves ? SaveAsRegressionTest(options, console, end)
-                  : Concat("Replay: ", ProgramName(), " replay ", EscapeForTerminal(ShellWord(end->shrunk)), "\n");
   };
   end->status = ShrinkAndReport(end->first_invalid, request, console);
-  if (end->shrunk.empty()) ExplainFirstFailure(end->first_invalid, console);
-  console.Print(saved);
+  if (end->shrunk.empty()) return ExplainFirstFailure(end->first_invalid, console);
+  const std::string run = EscapeForTerminal(ShellWord(end->shrunk));
+  if (!saves) return console.Print(Concat("Replay: ", ProgramName(), " replay ", run, "\n"));
+  // A saved failure would keep failing after the user has accepted its assumption.
+  console.Print(end->is_assumed && has_optional_fault
+                    ? Concat("If this is a bug, keep it: ", ProgramName(), " save ", run, " seeds/NAME.json\n")
+                    : SaveAsRegressionTest(options, console, end));
 }
 
 SweepEnd TakeSteps(const ResolvedSweep& sweep, bool takes_all_steps, const Console& console) {

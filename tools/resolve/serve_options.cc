@@ -40,10 +40,7 @@ std::string OutcomeOfStart(const SimulationResult& simulation) {
   return std::ranges::any_of(simulation.findings, mentions_root) ? kRejectsRoot : "failed";
 }
 
-// Starts only the servers. Runs in a child process, because a run pins its process to one CPU.
-std::string TryStart(RunConfig config) {
-  if (const auto setups = RunSetups(config); !setups.ok())
-    return MentionsRoot(setups.status().message()) ? kRejectsRoot : "failed";
+RunConfig WithOnlyServers(RunConfig config) {
   std::erase_if(config.nodes, [](const NodeConfig& node) { return !node.traits.listens; });
   config.seed = config.seeds_per_start = 1;
   config.workload = "echo";
@@ -51,6 +48,14 @@ std::string TryStart(RunConfig config) {
   config.faults = {};
   config.nemesis.faults = {};
   config.awaits_episodes = config.repeats_client = false;
+  return config;
+}
+
+// Runs in a child process, because a run pins its process to one CPU.
+std::string TryStart(RunConfig config) {
+  if (const auto setups = RunSetups(config); !setups.ok())
+    return MentionsRoot(setups.status().message()) ? kRejectsRoot : "failed";
+  config = WithOnlyServers(std::move(config));
   WorkerPool pool(1, [&](uint64_t, int core) -> std::string {
     RunSurroundings surroundings;
     surroundings.core = core;
@@ -134,14 +139,21 @@ absl::Status ChangeServices(std::string_view option, const Words& names, NodeLis
 
 bool ServersStart(const RunConfig& config) { return TryStart(config) == kStarted; }
 
+// One command resolves its test several times, and each try costs a whole start.
 void ChooseServingUser(RunConfig* config) {
+  static auto& known = *new std::map<std::string, std::string>;
+  const std::string key = ConfigToJson(WithOnlyServers(*config)).Dump();
+  if (known.contains(key)) {
+    config->serve_as = known[key];
+    return;
+  }
   RunConfig as_user = *config;
   as_user.serve_as = "user";
   const std::string as_root = TryStart(*config);
-  if (as_root == kStarted) return;
+  const std::string other = as_root == kStarted ? "" : TryStart(as_user);
   // If both fail, the report should show the error that the user can fix.
-  const std::string other = TryStart(as_user);
   if (other == kStarted || (as_root == kRejectsRoot && other != kRejectsRoot)) config->serve_as = as_user.serve_as;
+  if (as_root == kStarted || other == kStarted) known[key] = config->serve_as;
 }
 
 absl::Status ReadServeCommand(const OtherWords& words, RunOptions* options) {

@@ -26,9 +26,8 @@ ONE_OF_TWO = re.compile(r'return \{[^{};"]*\? "([\w-]+)" : "([\w-]+)",')  # retu
 TABLES = [
     ("checkers/kafka/results.cc", '    "duplicate", ', "};"),
     ("checkers/pn_counter.cc", "return Anomaly{", ","),
-    ("checkers/serial/serial.cc", "kSerialRunsDiffer[] =", ";"),
-    ("checkers/serial/serial.cc", "const char* kind =", ";"),
-    ("checkers/serial/serial.cc", "has_error)) kind =", ";"),
+    ("checkers/serial/trial_check.cc", "const char* kind =", ";"),
+    ("checkers/serial/trial_check.cc", "HasFailedStep)) kind =", ";"),
     ("checkers/transactions/cycle_search.cc", '    {"G-single-item",', "};"),
     ("checkers/transactions/register_saturation.cc", "kRelationKinds[] =", "};"),
     ("checkers/transactions/weak_isolation.cc", "kCycleKinds[] =", "};"),

@@ -131,7 +131,7 @@ void TrialStage::Record(Json op, char role) {
       }});
 }
 
-TrialStage::Task TrialStage::Retried(Task call, bool should_succeed, Duration waited) {
+TrialStage::Task TrialStage::Retried(const Task& call, bool should_succeed, Duration waited) {
   return [=, this] {
     const size_t before = log_.calls();
     Do({call, [=, this] {

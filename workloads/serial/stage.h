@@ -67,7 +67,7 @@ class TrialStage : public TrafficShaper {
   // Invokes `op`, waits for workers, and keeps the sends that all recordings of `role` have.
   void Record(Json op, char role);
   // Repeats `call` after a refusal that may end with time (refusals.h).
-  Task Retried(Task call, bool should_succeed, Duration waited = {});
+  Task Retried(const Task& call, bool should_succeed, Duration waited = {});
   // The steps from `begin` to before `end`, of the prefix and then of `order`. Step 0 begins a run.
   Task Steps(RunMode mode, std::string order, size_t begin, size_t end);
   Task Prefix(RunMode mode, std::string order) { return Steps(mode, std::move(order), 0, plan_.prefix.size()); }

@@ -131,7 +131,10 @@ bool TrialPlanner::WantsWalk() const {
 std::optional<TrialPlan> TrialPlanner::NextRace(Draw& draw) {
   const std::vector<std::string>& excluded = stage_.settings.options.prefix_only;
   const std::vector<Anomaly> findings = stage_.judge().Anomalies();
-  std::map<std::tuple<bool, uint64_t, bool, uint64_t>, std::pair<std::string, TrialPlan>> ranked;
+  // A sweep reports only the first failure of a seed, so each kind must come first in some seeds.
+  std::map<std::string, uint64_t> turns;
+  for (const std::string& f : kinds_) turns[f] = draw.Below(1000) + 1000 * (2 * uses_[f] + (HasEffect(f) ? 0 : 1));
+  std::map<std::tuple<uint64_t, uint64_t, bool, uint64_t>, std::pair<std::string, TrialPlan>> ranked;
   const auto add = [&](const Setup& setup, const std::optional<TrialStep>& b) {
     const std::string& f = setup.step.f();
     const std::string& other = b ? b->f() : f;
@@ -141,7 +144,7 @@ std::optional<TrialPlan> TrialPlanner::NextRace(Draw& draw) {
     // A short prefix is cheaper.
     const uint64_t cost = draw.Below(1000 * (1 + setup.before.steps.size()));
     const bool is_urgent = !b && uses_[name] < (stage_.judge().HasOverlapped(f) ? 1 : kTriesOfFirstOverlap);
-    ranked[{!is_urgent, uses_[name] + idle, (other == f) != (races_ % 3 < 2), cost}] = {
+    ranked[{is_urgent ? turns[f] : UINT64_MAX, uses_[name] + idle, (other == f) != (races_ % 3 < 2), cost}] = {
         name, {0, setup.before.steps, setup.step, b}};
   };
   for (Setup& setup : setups_) {

@@ -62,10 +62,10 @@ ReporterSetup NodePluginRequest(const std::string& directory, std::string_view r
   return {{"--require=" + path}, 1, {}, path, plugin};
 }
 
-// These options end the process of a file by design, or start none.
+// These options end the process of a file by design, start none, or keep the plugin from its files.
 bool IsNodeTestRunner(const std::vector<std::string>& arguments) {
   const auto prevents = [](const std::string& word) {
-    return test_output::ContainsAny(word, {"force-exit", "isolation", "--watch"});
+    return test_output::ContainsAny(word, {"force-exit", "isolation", "permission", "--watch"});
   };
   const auto script = std::find_if(arguments.begin() + 1, arguments.end(), [](const std::string& word) {
     return word == "--test" || word.ends_with("js") || word.ends_with(".ts");

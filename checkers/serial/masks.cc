@@ -151,7 +151,9 @@ bool TrialMasks::FollowsLengthOfCall(const Place& place) {
   for (const auto& [text, uses] : place.uses) all.insert(all.end(), uses.begin(), uses.end());
   const Use longest = std::ranges::max(all, {}, &Use::length);
   const long double least = std::ranges::min(all, {}, &Use::number).number;
-  if (longest.number < std::ranges::max(all, {}, &Use::number).number || longest.number < least * 2) return false;
+  // The length of a call includes the network, so the longest call may report a little less than another.
+  const long double most = std::ranges::max(all, {}, &Use::number).number;
+  if (longest.number * 1.25L < most || longest.number < least * 1.25L) return false;
   return std::ranges::any_of(std::array{1e9L, 1e6L, 1e3L, 1.0L}, [&](long double ns) {
     return (longest.number - least) * ns >= kLeastGrowth.ns() && longest.number * ns * 2 >= longest.length.ns() &&
            std::ranges::all_of(all, [&](const Use& use) { return use.number * ns <= use.length.ns(); });

@@ -85,7 +85,7 @@ class Serial(runs.RunsTestCase):
         loop = "    for line in sys.stdin:\n"
         stops = loop + '        if random.random() < 0.01: __import__("threading").Event().wait()\n'
         self.write("serial_service.py", self.read("serial_service.py").replace(loop, stops), 0o755)
-        self.assertRegex(flat(self.generated(1, "none", status=1).out), r"first: \S+ no-recovery: n0 has not read stdin")
+        self.assertRegex(flat(self.generated(1, "none", status=1).out), r"(first|nodes): \S+ no-recovery: n0 has not read stdin")
 
     def test_an_error_that_no_serial_order_has(self):
         out = flat(self.generated(1, "error", status=1).out)

@@ -13,13 +13,12 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/user_cache.h"
 #include "sim/host/host.h"
 #include "tools/base/console.h"
 
 namespace gyre {
 namespace {
-
-constexpr char kCacheVariable[] = "XDG_CACHE_HOME";
 
 // Programs outside the simulation may need temporary files.
 void MountTemporaryDirectory(const char* path) {
@@ -46,15 +45,13 @@ bool ScopedPackRoot::Enter(const std::string& root) {
   // Only a namespace that this user owns can be entered again.
   static const bool kOwnsNamespace = unshare(CLONE_NEWNS) == 0;
   if (!kOwnsNamespace) return false;
-  // The results of searching binaries are cached outside (sim/host/code/trap_site_files.h).
-  const char* const home = std::getenv("HOME");
-  if (const char* value = std::getenv(kCacheVariable)) cache_variable_ = value;
-  cache_ = ScopedFd(
-      open(cache_variable_.value_or(Concat(home == nullptr ? "" : home, "/.cache")).c_str(), O_PATH | O_CLOEXEC));
+  // gyre's cache stays outside the pack.
+  if (const char* value = std::getenv(kUserCacheVariable)) cache_variable_ = value;
+  cache_ = ScopedFd(open(UserCacheDirectory().c_str(), O_PATH | O_CLOEXEC));
   directory_ = ScopedFd(open(".", O_PATH | O_CLOEXEC));
   outside_ = ScopedFd(open("/proc/thread-self/ns/mnt", O_RDONLY | O_CLOEXEC));
   if (!outside_.valid()) return false;
-  setenv(kCacheVariable, Concat("/proc/self/fd/", cache_.get()).c_str(), 1);
+  setenv(kUserCacheVariable, Concat("/proc/self/fd/", cache_.get()).c_str(), 1);
   if (unshare(CLONE_NEWNS) != 0 || mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
       mount(root.c_str(), root.c_str(), nullptr, MS_BIND, nullptr) != 0 || chdir(root.c_str()) != 0) {
     return false;
@@ -77,9 +74,9 @@ ScopedPackRoot::~ScopedPackRoot() {
   CHECK(unshare(CLONE_FS) == 0 && setns(outside_.get(), CLONE_NEWNS) == 0);
   (void)!fchdir(directory_.get());
   if (cache_variable_.has_value()) {
-    setenv(kCacheVariable, cache_variable_->c_str(), 1);
+    setenv(kUserCacheVariable, cache_variable_->c_str(), 1);
   } else {
-    unsetenv(kCacheVariable);
+    unsetenv(kUserCacheVariable);
   }
 }
 

@@ -27,6 +27,7 @@
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
 #include "sim/base/mapped_file.h"
+#include "sim/base/user_cache.h"
 #include "sim/host/tracee/elf_image.h"
 #include "sim/host/tracee/file_identity.h"
 
@@ -39,17 +40,8 @@ using Sites = std::vector<TrapSite>;
 
 // Empty where there is no place for it.
 std::string CacheFile(const Digest& digest) {
-  std::string directory;
-  if (const char* cache = getenv("XDG_CACHE_HOME"); cache != nullptr && cache[0] == '/') {
-    directory = cache;
-  } else if (const char* home = getenv("HOME"); home != nullptr && home[0] == '/') {
-    directory = absl::StrCat(home, "/.cache");
-  } else {
-    return "";
-  }
-  directory = absl::StrCat(directory, "/gyre");
-  if (!MakeDirectories(directory).ok()) return "";
-  return absl::StrCat(directory, "/trap-sites-2-", digest.Hex());
+  const std::string directory = MakeOwnCache();
+  return directory.empty() ? "" : absl::StrCat(directory, "/trap-sites-2-", digest.Hex());
 }
 
 std::string WriteSites(const Sites& sites) {

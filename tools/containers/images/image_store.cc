@@ -17,6 +17,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/scoped_fd.h"
+#include "sim/base/user_cache.h"
 #include "sim/host/host.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/progress.h"
@@ -99,8 +100,7 @@ std::string NameOfFile(const std::string& path) {
 
 std::string ImageStore::UsualDirectory() {
   if (const std::string own = Variable("GYRE_IMAGES"); !own.empty()) return std::filesystem::absolute(own).string();
-  const std::string cache = Variable("XDG_CACHE_HOME");
-  return Concat(absl::StartsWith(cache, "/") ? cache : Concat(Variable("HOME"), "/.cache"), "/gyre/images");
+  return Concat(UserCacheDirectory(), "/gyre/images");
 }
 
 std::string ImageStore::FolderOf(const std::string& digest) const {

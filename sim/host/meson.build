@@ -21,7 +21,7 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'calls/pid_translation.cc', 'calls/pid_translation_in_memory.cc', 'calls/poll.cc', 'calls/process.cc',
   'calls/processor.cc', 'calls/readiness.cc', 'calls/signal.cc', 'calls/socket.cc', 'calls/sockopt.cc',
   'calls/shared_ports.cc', 'calls/stat.cc', 'calls/streams.cc', 'calls/terminal.cc', 'calls/time.cc', 'calls/timer.cc', 'calls/transfer.cc',
-  'clock/virtual_clock.cc',
+  'clock/step_clock.cc', 'clock/virtual_clock.cc',
   'code/counter_fault.cc', 'code/handler_planting.cc', 'code/image.cc', 'code/jit_code.cc', 'code/jvm_model.cc', 'code/trap_site_files.cc',
   'code/vdso.cc', 'code/vdso_page.cc',
   java_agent_file,
@@ -57,7 +57,7 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'process_node_machine.cc', 'pauses/pause_windows.cc', 'pauses/line_stops_brief.cc', 'pauses/unarmed_sites.cc',
   'debug/inspect_node.cc', 'source/heap_search.cc',
   'calls/leak_checker.cc', 'calls/renames.cc', 'files/project_scan.cc', 'files/split_directory.cc',
-  'calls/write_guard.cc', 'files/project_copy.cc', 'tracee/copy_paths.cc', 'tracee/used_pages.cc',
+  'calls/write_guard.cc', 'files/project_copy.cc', 'files/python_cache.cc', 'tracee/copy_paths.cc', 'tracee/used_pages.cc',
   kwargs: host_code, dependencies: [history, host_arch_libraries, libdw, libzstd, sim_nodes, threads])
 host = declare_dependency(link_with: host_lib, dependencies: [history, host_arch_libraries, libdw, libzstd, sim_nodes, threads])
 subdir('debug')

@@ -317,7 +317,8 @@ IN_HANDLER bool Close(SavedCall& call) {
 }
 
 // Handles the open of a missing file, which runtimes try in each directory of a search path. gyre's virtual files are
-// below /dev, /etc, /proc and /sys. Any other path reaches them only through a link to another file system.
+// below /dev, /etc, /proc and /sys. Any other path reaches them only through a link to another file system. gyre may
+// also provide a missing .pyc file (files/python_cache.h).
 IN_HANDLER bool OpenMissingFile(SavedCall& call) {
   constexpr int kHarmless = O_CLOEXEC | O_DIRECTORY | O_NOCTTY | O_NONBLOCK;
   if (!Desk().may_search || (static_cast<int>(call.args[2]) & ~kHarmless) != 0) return false;
@@ -337,7 +338,8 @@ IN_HANDLER bool OpenMissingFile(SavedCall& call) {
   for (; path[0] != '\0'; ++path) {
     if (path[0] == '.' && path[1] == '.') return false;
   }
-  return Done(call, -ENOENT, Kind::kMade);
+  const bool may_be_bytecode = path[-1] == 'c' && path[-2] == 'y' && path[-3] == 'p';
+  return !may_be_bytecode && Done(call, -ENOENT, Kind::kMade);
 }
 
 IN_HANDLER bool IsOpened(const volatile struct stat& status) {

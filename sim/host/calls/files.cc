@@ -26,6 +26,7 @@
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/project_files.h"
+#include "sim/host/files/python_cache.h"
 #include "sim/host/files/sealed_files.h"
 #include "sim/host/files/steady_files.h"
 #include "sim/host/files/test_reports.h"
@@ -101,6 +102,15 @@ std::optional<Outcome> OpenCopy(Call& call, const Opening& opening) {
       call.node.has_index_copies && opening.opened.file.valid() ? CopyOfIndex(opening.opened.name) : "";
   if (copy.empty() || !LendPath(call, opening.slot, opening.path, copy)) return std::nullopt;
   return PassToExit();
+}
+
+// Returns nullopt for any file but a Python module that gyre can compile.
+std::optional<Outcome> OpenCompiledModule(Call& call, const Opening& opening) {
+  if (opening.opened.file.valid() || (opening.flags & (O_ACCMODE | O_CREAT | O_PATH)) != O_RDONLY) return std::nullopt;
+  const absl::StatusOr<std::string> module = CompiledModuleAt(call.node, *call.thread.process, opening.opened.name);
+  if (!module.ok()) call.node.FindLeak("unsealed-file", "unreplaced-file", {{"path", opening.path}});
+  if (!module.ok() || module->empty()) return std::nullopt;
+  return OpenInstead(call, opening, *module);
 }
 
 // Under Docker the container's program is process 1, and scripts write to /proc/1/fd/1 to reach the log. Redirects such
@@ -250,6 +260,7 @@ Outcome OnOpen(Call& call) {
     return OpenInstead(call, opening, RandomFile(call.node, *process.random));
   }
   if (const auto copied = OpenCopy(call, opening)) return *copied;
+  if (const auto module = OpenCompiledModule(call, opening)) return *module;
   if (const auto stream = OpenProgramStream(call, opening)) return *stream;
   if (call.node.assertions.IsAt(opening.opened.name) && (opening.flags & O_ACCMODE) != O_RDONLY) {
     return OpenAssertions(call);

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/host/clock/step_clock.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {
@@ -27,13 +28,6 @@ void Ignore(int) {}
 int64_t ComputedByUs() {
   timespec time{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-  return time.tv_sec * 1'000'000'000 + time.tv_nsec;
-}
-
-// Wall time to a few ms. It takes no read of the counter, which may fault (code/counter_fault.h).
-int64_t RoughlyNow() {
-  timespec time;
-  clock_gettime(CLOCK_MONOTONIC_COARSE, &time);
   return time.tv_sec * 1'000'000'000 + time.tv_nsec;
 }
 
@@ -77,12 +71,12 @@ void Watchdog::TakeSignal() {
   syscall(SYS_getppid);  // The kernel delivers a pending signal at the end of a call at the latest.
 }
 
-Patience::Patience(int64_t limit) : limit_(limit), start_(RoughlyNow()) {}
+Patience::Patience(int64_t limit) : limit_(limit), start_(StepClockNow()) {}
 
-bool Patience::IsTried() const { return RoughlyNow() - start_ > kNoticed; }
+bool Patience::IsTried() const { return StepClockNow() - start_ > kNoticed; }
 
 bool Patience::IsOver(pid_t process, pid_t thread) {
-  const int64_t taken = RoughlyNow() - start_;
+  const int64_t taken = StepClockNow() - start_;
   if (taken <= limit_ / 16) return false;  // nearly all steps end before their CPU time matters
   if (process_ == 0) traced_before_ = ComputedByUs();
   if (process != process_) {

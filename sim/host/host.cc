@@ -22,6 +22,7 @@
 #include "sim/host/manifest.h"
 #include "sim/host/pauses/java_agent.h"
 #include "sim/host/process_node.h"
+#include "sim/host/source/site_tables.h"
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/shared_volumes.h"
 #include "sim/host/threads/thread_driver.h"
@@ -289,7 +290,10 @@ class ProcessHost : public Host {
 
 bool HasJavaAgent() { return !JavaAgentJar().empty(); }
 
-void Host::ReadMachine() { RuntimeDirectories(); }
+void Host::PrepareForForks() {
+  RuntimeDirectories();
+  SiteTables::ShareWithForks();
+}
 
 absl::StatusOr<std::unique_ptr<Host>> Host::Create(HostConfig config) {
   const absl::Status machine = CheckMachine();

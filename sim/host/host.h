@@ -46,8 +46,8 @@ bool HasJavaAgent();
 
 class Host {
  public:
-  // Reads what all runs need of the machine's files. Who forks a process for each run calls it before, once for all.
-  static void ReadMachine();
+  // Lets the runs in later forks share what they read from the machine's files.
+  static void PrepareForForks();
   // An error: the machine forbids ptrace (says what to do).
   static absl::StatusOr<std::unique_ptr<Host>> Create(HostConfig config);
   virtual ~Host() = default;

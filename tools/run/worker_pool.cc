@@ -69,7 +69,7 @@ size_t JobOptions::count() const { return jobs.value_or(AllowedCores().size()); 
 
 WorkerPool::WorkerPool(size_t size, Work work) : size_(size), work_(std::move(work)) {
   CHECK(size > 0);
-  Host::ReadMachine();
+  Host::PrepareForForks();
 }
 
 WorkerPool::~WorkerPool() { KillAll(); }

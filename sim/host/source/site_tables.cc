@@ -4,14 +4,16 @@
 #include <sys/stat.h>
 
 #include <filesystem>
+#include <optional>
 #include <string>
-#include <tuple>
-#include <vector>
 
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/shared_table.h"
 #include "sim/host/source/line_report.h"
+#include "sim/host/source/line_table_bytes.h"
 #include "sim/host/source/sampled_sites.h"
 #include "sim/host/tracee/copy_paths.h"
 #include "sim/host/tracee/file_identity.h"
@@ -38,7 +40,22 @@ bool IsTool(const NodeSpec& spec, const std::filesystem::path& program) {
   return false;
 }
 
+SharedTable& TablesOfForks() {
+  static auto& tables = *new SharedTable;
+  return tables;
+}
+
+// Decoding a large binary takes longer than a short run.
+LineTable ReadOnceForAllForks(const std::string& key, const BinaryFile& binary, const OwnCode& own) {
+  if (const std::optional<std::string_view> bytes = TablesOfForks().Find(key)) return LineTableFromBytes(*bytes);
+  LineTable table = ReadLineTable(binary, own);
+  TablesOfForks().Insert(key, BytesOfLineTable(table));
+  return table;
+}
+
 }  // namespace
+
+void SiteTables::ShareWithForks() { TablesOfForks(); }
 
 const LineTable* SiteTables::LinesOf(const Process& process, const Mapping& mapping, bool needs_libraries) {
   const std::string& path = mapping.path;
@@ -54,12 +71,16 @@ const LineTable* SiteTables::LinesOf(const Process& process, const Mapping& mapp
   const std::string project = ProjectOf(*node_.spec);
   const bool is_outside = !Project(project).Contains(WithOriginalPaths(path));
   const bool is_installed = is_own && is_outside && !is_server && (is_shared_library || IsTool(*node_.spec, path));
-  using TableKey = std::tuple<std::string, FileIdentity, bool, bool, std::vector<std::string>, std::string>;
-  static auto& tables = *new std::map<TableKey, LineTable>;
-  const auto [known, is_new] =
-      tables.try_emplace({path, IdentityOf(status), is_own, is_installed, node_.config->sources, project});
+  const FileIdentity identity = IdentityOf(status);
+  const std::string key =
+      Concat(path, "\n", absl::StrJoin(identity, " "), is_own ? " own" : "", is_installed ? " installed" : "", "\n",
+             project, "\n", absl::StrJoin(node_.config->sources, "\n"));
+  static auto& tables = *new std::map<std::string, LineTable>;
+  const auto [known, is_new] = tables.try_emplace(key);
   LineTable& table = known->second;
-  if (is_new) table = ReadLineTable({file.get(), path, is_own, is_installed, RootPrefixOf(process)}, own_);
+  const BinaryFile binary = {file.get(), path, is_own, is_installed, RootPrefixOf(process)};
+  // Parallel runs can give the same identity to different files that they write.
+  if (is_new) table = IsFromBeforeRuns(identity) ? ReadOnceForAllForks(key, binary, own_) : ReadLineTable(binary, own_);
   if (LineReport* report = node_.config->line_report) {
     // The user does not compile the tools that a command runs, such as cargo.
     const bool is_tool = node_.spec->command.has_value() && !table.other_code.is_own;

@@ -15,7 +15,10 @@ class SiteTables {
   // Both are borrowed.
   SiteTables(NodeState* node, const OwnCode* own) : node_(*node), own_(*own) {}
 
-  // nullptr if the mapped file cannot have sites. A table lives as long as gyre, so forked workers inherit it.
+  // Later forks of this process read each binary only once between them.
+  static void ShareWithForks();
+
+  // nullptr if the mapped file cannot have sites. A table lives as long as this process.
   const LineTable* LinesOf(const Process& process, const Mapping& mapping, bool needs_libraries);
   // A sample of the code that `lines` does not cover (sampled_sites.h). It lives as long as this object.
   const LineTable* SampleOf(const Process& process, const LineTable& lines, uint64_t round);

@@ -26,4 +26,6 @@ inline FileIdentity IdentityOf(const struct stat& status) {
           status.st_size, FromTimespec(status.st_mtim), changed};
 }
 
+inline bool IsFromBeforeRuns(const FileIdentity& identity) { return identity[0] == 0; }
+
 }  // namespace gyre

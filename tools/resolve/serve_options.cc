@@ -25,6 +25,9 @@ namespace {
 
 constexpr char kStarted[] = "started";
 constexpr char kRejectsRoot[] = "rejects root";
+constexpr char kSetupRejectsRoot[] = "setup rejects root";
+
+bool RejectsRoot(const std::string& outcome) { return outcome.ends_with(kRejectsRoot); }
 
 bool MentionsRoot(absl::string_view log) {
   const std::vector<std::string> words = absl::StrSplit(log, absl::ByAnyChar(" \n\"'.,"));
@@ -44,7 +47,8 @@ RunConfig WithOnlyServers(RunConfig config) {
   std::erase_if(config.nodes, [](const NodeConfig& node) { return !node.traits.listens; });
   config.seed = config.seeds_per_start = 1;
   config.workload = "echo";
-  config.time_limit = Duration();
+  config.time_limit = config.recover_within = Duration();
+  config.converge_within = Duration();
   config.faults = {};
   config.nemesis.faults = {};
   config.awaits_episodes = config.repeats_client = false;
@@ -54,7 +58,7 @@ RunConfig WithOnlyServers(RunConfig config) {
 // Runs in a child process, because a run pins its process to one CPU.
 std::string TryStart(RunConfig config) {
   if (const auto setups = RunSetups(config); !setups.ok())
-    return MentionsRoot(setups.status().message()) ? kRejectsRoot : "failed";
+    return MentionsRoot(setups.status().message()) ? kSetupRejectsRoot : "failed";
   config = WithOnlyServers(std::move(config));
   WorkerPool pool(1, [&](uint64_t, int core) -> std::string {
     RunSurroundings surroundings;
@@ -141,19 +145,22 @@ bool ServersStart(const RunConfig& config) { return TryStart(config) == kStarted
 
 // One command resolves its test several times, and each try costs a whole start.
 void ChooseServingUser(RunConfig* config) {
-  static auto& known = *new std::map<std::string, std::string>;
-  const std::string key = ConfigToJson(WithOnlyServers(*config)).Dump();
-  if (known.contains(key)) {
-    config->serve_as = known[key];
+  using Choice = std::pair<std::vector<NodeSpec>, std::string>;
+  static auto& known = *new std::vector<Choice>;
+  const std::vector<NodeSpec> servers = NodesOf(WithOnlyServers(*config));
+  if (const auto choice = std::ranges::find(known, servers, &Choice::first); choice != known.end()) {
+    config->serve_as = choice->second;
     return;
   }
   RunConfig as_user = *config;
   as_user.serve_as = "user";
   const std::string as_root = TryStart(*config);
-  const std::string other = as_root == kStarted ? "" : TryStart(as_user);
+  // If a setup command works only for the user, the servers need no try.
+  const bool needs_user = as_root == kSetupRejectsRoot && RunSetups(as_user).ok();
+  const std::string other = as_root == kStarted ? "" : needs_user ? kStarted : TryStart(as_user);
   // If both fail, the report should show the error that the user can fix.
-  if (other == kStarted || (as_root == kRejectsRoot && other != kRejectsRoot)) config->serve_as = as_user.serve_as;
-  if (as_root == kStarted || other == kStarted) known[key] = config->serve_as;
+  if (other == kStarted || (RejectsRoot(as_root) && !RejectsRoot(other))) config->serve_as = as_user.serve_as;
+  if (as_root == kStarted || other == kStarted) known.emplace_back(servers, config->serve_as);
 }
 
 absl::Status ReadServeCommand(const OtherWords& words, RunOptions* options) {

@@ -36,6 +36,16 @@ for count, line in enumerate(sys.stdin):
     body = {**message["body"], "type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"]}
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
 """
+EXITS_IF = """#!/usr/bin/python3 -BS
+import json, os, socket, sys
+ends = socket.socketpair()
+for line in sys.stdin:
+    message = json.loads(line)
+    if message["body"]["type"] == "echo" and (CONDITION):
+        sys.exit("broken")
+    body = {**message["body"], "type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"]}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+"""
 
 
 def digests(result):
@@ -176,6 +186,48 @@ class Searches(SnapshotTestCase):
         self.sh(f"gyre test --seed 1 -w unique-ids --bin {runs.built('cpp-unique-ids')} --node-count 1 --rate 20 --time-limit 1 --faults faults.jsonl", 1)
         self.sh("gyre shrink", 1)
         self.assertEqual(self.outcomes(), {})
+
+
+class Replays(SnapshotTestCase):
+    def setUp(self):
+        super().setUp()
+        self.node("True")
+        self.sh("gyre test --seed 1 -w echo --bin ./node.py --node-count 1 --time-limit 1", 1)
+        self.sh("gyre save store/latest bug.json --regression")
+        self.outcomes()
+
+    def node(self, condition):
+        self.write("node.py", EXITS_IF.replace("CONDITION", condition), 0o755)
+
+    def replay(self, jobs, status):
+        return json.loads(self.sh(f"gyre replay bug.json --json --jobs {jobs}", status).splitlines()[-1])["variants"]
+
+    def test_variants_and_fresh_seeds_share_a_few_starts(self):
+        self.node("False")
+        shared = self.replay(1, 0)
+        outcomes = self.outcomes()
+        self.assertGreaterEqual(outcomes["saved"], 4)
+        self.assertGreaterEqual(outcomes["inherited"], 3 * outcomes["saved"])
+        self.assertEqual(self.replay(8, 0), shared)
+        self.assertEqual(self.outcomes(), {})
+
+    def test_a_failure_in_a_shared_start_is_stored_with_that_start(self):
+        # Only the saved seed and the first variant pass. The second variant has the start of the first.
+        self.node("print(os.urandom(4).hex(), file=sys.stderr)")
+        draws = [self.sh(f"gyre test --seed {seed} -w echo --bin ./node.py --node-count 1 --time-limit 1 >/dev/null; "
+                         "head -1 store/latest/node-logs/n0.log").split()[-1] for seed in (1, 2)]
+        self.node(f"'first' not in globals() and (first := os.urandom(4).hex()) not in {draws}")
+        for jobs in 1, 8:
+            stored = self.replay(jobs, 1)["store"]
+            self.assertEqual([self.record(stored)["config"][name] for name in ("seed", "start-seed")], [3, 2])
+        printed = self.sh(f"gyre replay {stored} --strict", 1)
+        Message("reproduced").assert_in(printed)
+        self.assertNotIn("gyre test", printed)
+
+    def test_a_failure_that_only_a_copy_has_does_not_count(self):
+        self.node("ends[0].getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED) == 0")
+        self.assertEqual(self.replay(1, 0)["evidence"], "strong")
+        self.assertIn("inherited", self.outcomes())
 
 
 @runs.wide

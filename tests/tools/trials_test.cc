@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <string>
+#include <vector>
 
 #include "absl/strings/match.h"
 #include "sim/base/concat.h"
@@ -87,6 +88,27 @@ TEST_CASE("a candidate runs once, in whatever order its overrides come") {
   };
   CHECK(trials.All(3, make).size() == 3);
   CHECK(trials.runs() == 2);
+}
+
+TEST_CASE("only a few runs that start alike get the same start seed") {
+  std::vector<RunConfig> configs(8, Echo("/bin/true", "n0"));
+  std::vector<RunConfig*> runs;
+  for (RunConfig& config : configs) {
+    runs.push_back(&config);
+    config.seed = runs.size();
+  }
+  configs[2].thread_schedule = "brief";
+  size_t leaders = 0;
+  std::vector<uint64_t> expected = {1, 1, 3, 1, 1, 6, 6, 6};
+  SUBCASE("all may join a group") {}
+  SUBCASE("leaders keep their starts") {
+    leaders = 2;
+    expected = {1, 2, 3, 2, 2, 2, 7, 7};
+  }
+  GroupByStart(runs, leaders);
+  for (size_t i = 0; i < configs.size(); ++i) CHECK(StartSeedOf(configs[i]) == expected[i]);
+  CHECK_FALSE(configs[2].start_seed.has_value());
+  CHECK(StartSeedOf(WithSeed(configs[3], 9)) == 9);
 }
 
 }  // namespace

@@ -141,6 +141,8 @@ Environment AddChangedOptions(const RunConfig& config, PrintedCommand* command) 
 
 bool HasShellCommand(const RunConfig& config) {
   if (!config.overrides.empty() || config.script.has_value() || !HasScheduledFaults(config)) return false;
+  if (config.start_seed.has_value() && config.start_seed != FirstOfBlock(config.seed, config.seeds_per_start))
+    return false;
   if (!config.provenance.compose.empty() || !config.provenance.run_words.empty()) return true;
   const auto has = [&](const auto& usual) {
     const Environment& env = config.program.env;

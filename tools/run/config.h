@@ -265,7 +265,7 @@ struct RunConfig {
                                                           .min = 1,
                                                           .max = 1000,
                                                           .role = OptionRole::kFault});
-  std::optional<uint64_t> start_seed;  // replaces that of StartSeedOf, in runs of a search; not stored
+  std::optional<uint64_t> start_seed;  // decides the start instead of `seed`, in a run that a search has made
   bool repeats_client = Option(&repeats_client, false, {.name = "repeat-client",
                                                         .help = "Run --client before, during and after faults",
                                                         .page = HelpPage::kFaults,
@@ -370,6 +370,13 @@ inline uint64_t FirstOfBlock(uint64_t seed, uint64_t size) { return seed == 0 ? 
 inline uint64_t StartSeedOf(const RunConfig& config) {
   if (config.runner_start.loads > 0) return config.runner_start.seed;
   return config.start_seed.value_or(FirstOfBlock(config.seed, config.seeds_per_start));
+}
+
+// The same run with another seed, which also decides its start.
+inline RunConfig WithSeed(RunConfig config, uint64_t seed) {
+  config.seed = seed;
+  config.start_seed.reset();
+  return config;
 }
 
 // The workload whose operations are the user's test commands.

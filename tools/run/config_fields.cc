@@ -7,6 +7,7 @@
 #include "tools/base/json_fields.h"
 #include "tools/run/node_json.h"
 #include "tools/run/script_json.h"
+#include "tools/run/summary.h"
 
 namespace gyre {
 
@@ -143,6 +144,11 @@ absl::Status ReadRelocation(const Json& json, RunConfig* config) {
   return Assign(&relocation.account, account != nullptr && account->is_string() ? account->AsString() : std::string());
 }
 
+absl::Status ReadStartSeed(const Json& json, RunConfig* config) {
+  if (!IsCount(json)) return absl::InvalidArgumentError("has a 'start-seed' that is not a seed");
+  return Assign(&config->start_seed, std::optional(json.AsUint()));
+}
+
 absl::Status ReadFoundBy(const Json& json, RunConfig* config) {
   std::string wrong;
   if (DecodeFields(json, &config->found_by, &wrong)) return absl::OkStatus();
@@ -239,6 +245,11 @@ constexpr ConfigField kConfigFields[] = {
      .write = [](const RunConfig& config) { return config.is_varied ? Json(true) : Json(); },
      .read = [](const Json& json, RunConfig* config) { return Assign(&config->is_varied, json == Json(true)); },
      .argument = nullptr},
+    {.name = "start-seed",
+     .write = [](const RunConfig& config) { return config.start_seed ? Json(*config.start_seed) : Json(); },
+     .read = ReadStartSeed,
+     .argument = nullptr,
+     .is_safe = true},
     {.name = "episodes",
      .write = [](const RunConfig& config) { return StringOrNull(config.provenance.episodes_digest); },
      .read = [](const Json& json, RunConfig* config) { return ReadString(json, &config->provenance.episodes_digest); },

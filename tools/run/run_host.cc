@@ -120,9 +120,10 @@ absl::Status RunHost::AtSnapshot() {
   if (use_ == StartUse::kCompare) return is_logged ? absl::CancelledError() : OtherStart();
   if (use_ == StartUse::kRestore) return is_logged ? Thaw() : OtherStart();
   start_.log.PassThrough();
+  has_costly_start_ = host().CallsPerNode() >= kMinCallsToSave;
   // A run with a shared start always continues in a copy, so that its replay cannot differ from it.
   const bool is_shared = config_.seeds_per_start > 1;
-  const bool saves = use_ == StartUse::kSave && is_logged && (is_shared || host().CallsPerNode() >= kMinCallsToSave);
+  const bool saves = use_ == StartUse::kSave && is_logged && (is_shared || has_costly_start_);
   if (!saves && !is_shared) return absl::OkStatus();
   if (const absl::Status frozen = host().Freeze(); !frozen.ok()) {
     no_snapshot_ = std::string(frozen.message());
@@ -159,6 +160,7 @@ void RunHost::CopyForTest() {
 
 void RunHost::Report(RunResult* result) const {
   result->start_seconds = start_seconds_;
+  result->has_costly_start = has_costly_start_;
   result->is_restored = use_ == StartUse::kRestore;
   result->no_snapshot = no_snapshot_;
 }

@@ -46,6 +46,7 @@ class RunHost {
   SavedStart own_;
   SavedStart& start_;
   double start_seconds_ = 0;
+  bool has_costly_start_ = false;
   std::string no_snapshot_;
   std::map<std::string, uint64_t> test_copies_;  // by outcome
 };

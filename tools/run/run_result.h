@@ -74,10 +74,11 @@ struct RunResult {
   std::optional<DockerUse> docker;
   NodeList created_nodes;
   std::map<std::string, RecordedImage> used_images;
-  double wall_seconds = 0;   // from the first event to the verdict
-  double start_seconds = 0;  // the part of wall_seconds until the setup was complete
-  bool is_restored = false;  // the run continued from RunSurroundings::saved_start
-  std::string no_snapshot;   // the reason why --seeds-per-start could not take a snapshot, or empty
+  double wall_seconds = 0;        // from the first event to the verdict
+  double start_seconds = 0;       // the part of wall_seconds until the setup was complete
+  bool has_costly_start = false;  // a snapshot of the start would save time
+  bool is_restored = false;       // the run continued from RunSurroundings::saved_start
+  std::string no_snapshot;        // the reason why --seeds-per-start could not take a snapshot, or empty
   // Whether all that went to RunSurroundings.directory was written: a full disk costs the files, not the verdict.
   absl::Status files;
 };

@@ -74,6 +74,7 @@ bool IsCount(const Json& json) {
 RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   RunSummary summary;
   summary.seed = config.seed;
+  summary.has_costly_start = result.has_costly_start;
   summary.is_varied = config.is_varied;
   summary.valid = result.valid;
   summary.reason = std::string(ToString(result.simulation.reason));

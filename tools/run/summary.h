@@ -36,6 +36,7 @@ struct RunSummary {
   // JSON.
   bool at_end = false;
   bool in_recovery = false;  // only the recovery check shows it, and `operations` includes that check; not in JSON
+  bool has_costly_start = false;  // as in RunResult; not in JSON
   Coverage coverage;
   FailedTests failed_tests = {};  // not in JSON
   std::optional<DockerUse> docker = {};

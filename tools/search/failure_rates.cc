@@ -12,8 +12,8 @@ constexpr double kFinalLevel = 0.05;
 constexpr size_t kSeedsOfFirstRound = 5;
 
 // An interpreter seeds its generator during its start, so each run needs its own start.
-RunConfig WithRerunSeed(RunConfig config, size_t i) {
-  config.seed = 1001 + i * config.seeds_per_start;
+RunConfig WithRerunSeed(const RunConfig& given, size_t i) {
+  RunConfig config = WithSeed(given, 1001 + i * given.seeds_per_start);
   if (config.runner_start.loads > 0) config.runner_start.seed = config.seed;
   return config;
 }

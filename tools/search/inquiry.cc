@@ -191,8 +191,7 @@ Symptom Inquiry::SymptomIn(const Trace& trace) const {
 RunConfig Inquiry::ConfigOf(const Peer& peer, uint64_t number) const {
   const uint64_t seed = config_.seed + 1 + number;
   if (peer.group == Peer::Group::kNearest) return Reseeded(config_, trial_, peer.branch, seed);
-  RunConfig config = config_;
-  config.seed = seed;
+  RunConfig config = WithSeed(config_, seed);
   config.time_limit = std::max(config.time_limit, std::min(whole_, kMinOfOtherSeed));
   // The other overrides are about the messages and operations of another seed.
   config.overrides = DelaysOfStart(trial_);

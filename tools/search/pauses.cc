@@ -23,9 +23,7 @@ std::vector<MachineEvent> PropertyThatPasses(RunConfig config, const FailureGate
   if (!MachineChoiceOf(config).has_value()) return {};
   config.runner_start = {};
   const auto drawn = [&](size_t i) {
-    RunConfig other = WithOverrides(WithPauses(config, {}), kMachineKind, {});
-    other.seed += i + 1;
-    return other;
+    return WithSeed(WithOverrides(WithPauses(config, {}), kMachineKind, {}), config.seed + i + 1);
   };
   const auto passes = [&](const Trial& run) { return failure.IsAbsentFrom(run.summary); };
   const std::optional<size_t> seed = trials->First(kSeedsWithoutPauses, drawn, passes);
@@ -50,8 +48,7 @@ PauseCause WhatElseDecides(const RunConfig& config, const FailureGate& failure, 
   uint64_t seeds = 1;
   const auto passes_one = [&](const RunConfig& base, size_t count) {
     const auto next_seed = [&](size_t i) {
-      RunConfig other = base;
-      other.seed += i + 1;
+      RunConfig other = WithSeed(base, base.seed + i + 1);
       other.runner_start = {};  // the runner's start draws random numbers too
       return other;
     };

@@ -30,7 +30,7 @@ std::string CacheKeyOf(RunConfig config) {
     overrides[{reseeds, each.kind, is_reseed ? Concat(each.at) : each.key}] = each.value;
   }
   DigestStream digest;
-  digest.Add(Concat(ConfigToJson(config).Dump(), config.start_seed ? Concat(*config.start_seed) : ""));
+  digest.Add(ConfigToJson(config).Dump());
   for (const auto& [key, value] : overrides) {
     digest.Add(Concat(std::get<0>(key), std::get<1>(key), " ", std::get<2>(key), " ", value));
   }
@@ -86,28 +86,17 @@ bool Trials::stopped() const {
 
 void Trials::ShareStarts(const RunSummary& recorded) {
   saves_starts_ = ProbeSnapshots() == 0;
-  shares_programs_ = true;
+  starts_ = std::make_shared<StartCache>();
+  starts_->StopSaving();
   digests_.insert(DigestsOf(recorded));
 }
 
 bool Trials::IsConfirmedBy(const RunSummary& rerun) const {
-  return !has_shared_ || digests_.contains(DigestsOf(rerun));
+  return !has_shared() || digests_.contains(DigestsOf(rerun));
 }
 
-// `generate` and `step` must keep no state, but a check may. So a program with a check serves only one run.
 std::unique_ptr<WorkloadProgram> Trials::TakeProgram(const RunConfig& config, const TrialRequest& request) {
-  if (!shares_programs_ || request.wants_script || !HasNode(config, &NodeTraits::defines_operations)) return nullptr;
-  if (idle_programs_.empty()) {
-    absl::StatusOr<std::unique_ptr<WorkloadProgram>> started = StartWorkloadProgram(config);
-    if (!started.ok()) return nullptr;  // the run reports the error
-    idle_programs_.push_back(*std::move(started));
-  }
-  std::unique_ptr<WorkloadProgram> program = std::move(idle_programs_.back());
-  idle_programs_.pop_back();
-  const WorkloadDescription& description = program->description();
-  shares_programs_ = !description.checks && !description.checks_final && !description.checks_events;
-  has_shared_ = has_shared_ || shares_programs_;
-  return program;
+  return starts_ == nullptr || request.wants_script ? nullptr : starts_->TakeProgram(config);
 }
 
 const Trial* Trials::Cached(const std::string& key, const TrialRequest& request) const {
@@ -127,7 +116,7 @@ const Trial* Trials::Finish(Job job, const WorkerPool::Ended& ended) {
   // A changed run may break an assumption of the user's workload, such as a nonempty history. The search skips it.
   if (cache_.empty() || !IsWorkloadMistake(trial.status())) failure_.Update(trial.status());
   if (!trial.ok()) return nullptr;
-  if (job.program != nullptr && shares_programs_) idle_programs_.push_back(std::move(job.program));
+  if (starts_ != nullptr) starts_->KeepProgram(std::move(job.program));
   digests_.insert(DigestsOf(trial->summary));
   return &(cache_[job.key] = *std::move(trial));
 }
@@ -138,7 +127,7 @@ void Trials::RunEach(size_t count, Make make, const TrialRequest& request, Recei
   WorkerPool pool(jobs_, [&](uint64_t number, int core) {
     RunSurroundings surroundings;
     surroundings.core = core;
-    surroundings.saved_start = start_.get();
+    surroundings.saved_start = starts_ == nullptr ? nullptr : starts_->Find(open.at(number).config);
     surroundings.workload_program = open.at(number).program.get();
     TrialRequest numbered = request;
     numbered.number = number;
@@ -158,6 +147,7 @@ void Trials::RunEach(size_t count, Make make, const TrialRequest& request, Recei
         continue;
       }
       if (job.config.pack.empty()) RunSetups(job.config).IgnoreError();  // once for all workers
+      if (job.config.start_seed.has_value()) SaveStartOfGroup(job.config);
       job.program = TakeProgram(job.config, request);
       open.emplace(next, std::move(job));
       failure_.Update(pool.Start(next++));
@@ -173,51 +163,70 @@ void Trials::RunEach(size_t count, Make make, const TrialRequest& request, Recei
   }
 }
 
-// Starts the cluster in this process, so that all workers inherit the snapshot. If there is no snapshot, the run
-// continues, and leaves its result in the cache.
-bool Trials::SaveStart(const RunConfig& config, const TrialRequest& request) {
+// This process makes one start at a time. With more jobs than a group has runs, separate starts end sooner.
+void Trials::SaveStartOfGroup(const RunConfig& config) {
+  if (starts_ == nullptr || jobs_ > kRunsPerStart || !starts_->ClaimSave(config)) return;
+  if (ProbeSnapshots() != 0 || !SaveStart(config, nullptr)) starts_->StopSaving();
+}
+
+// Starts the cluster in this process, so that all workers inherit the snapshot. If there is no snapshot and there is a
+// request, the run continues, and leaves its result in the cache.
+bool Trials::SaveStart(const RunConfig& config, const TrialRequest* request) {
   const Clock::time_point begun = Clock::now();
-  start_ = nullptr;
-  std::shared_ptr<SavedStart> start = std::make_shared<SavedStart>();
-  Job job = {config, CacheKeyOf(config), TakeProgram(config, request)};
-  const uint64_t runs = runs_ + (cache_.contains(job.key) ? 0 : 1);  // the count must not depend on snapshots
+  starts_->Remove(config);
+  std::unique_ptr<SavedStart> start = std::make_unique<SavedStart>();
+  start->always_ends_run = request == nullptr;
+  const TrialRequest wanted = request == nullptr ? TrialRequest() : *request;
+  Job job = {config, CacheKeyOf(config), TakeProgram(config, wanted)};
+  const uint64_t runs = runs_ + (request == nullptr || cache_.contains(job.key) ? 0 : 1);  // as without snapshots
   RunSurroundings surroundings;
   surroundings.save_start = start.get();
   surroundings.interrupted = InterruptFlag();
   surroundings.workload_program = job.program.get();
   AllowedCores();
-  const std::string reply = RunTrial(config, surroundings, request);
+  const std::string reply = RunTrial(config, surroundings, wanted);
   Unpin();
-  if (start->is_saved) {
-    start_ = start;
+  const bool is_saved = start->is_saved;
+  if (is_saved) {
+    starts_->Add(std::move(start));
+    starts_->KeepProgram(std::move(job.program));
     start_time_ = Clock::now() - begun;
-    if (job.program != nullptr && shares_programs_) idle_programs_.push_back(std::move(job.program));
-  } else if (!Interrupted()) {
+  } else if (request != nullptr && !Interrupted()) {
     Finish(std::move(job), {.line = reply});
   }
   runs_ = runs;
-  return start_ != nullptr;
+  return is_saved;
 }
 
 // Drops the snapshot if the run differs in it. Leaves the run's result in the cache.
 void Trials::CheckStart(const RunConfig& config, const TrialRequest& request) {
-  const std::shared_ptr<SavedStart> start = start_;
   const std::string key = CacheKeyOf(config);
   const uint64_t runs = runs_;
-  const auto digests_from = [&](std::shared_ptr<SavedStart> from) {
-    start_ = std::move(from);
+  const auto digests = [&] {
     cache_.erase(key);
     RunEach(1, [&](size_t) { return config; }, request, [](size_t, const Trial&) { return true; }, true);
     return cache_.contains(key) ? DigestsOf(cache_.at(key).summary) : "";
   };
   const std::set<std::string> known = digests_;
   // New digests mean that the program has changed, or that the copy is not exact. A run from the beginning tells which.
-  if (const std::string restored = digests_from(start); !known.contains(restored)) {
-    saves_starts_ = digests_from(nullptr) == restored;
-    if (saves_starts_) start_ = start;
+  if (const std::string restored = digests(); !known.contains(restored)) {
+    std::unique_ptr<SavedStart> start = starts_->Remove(config);
+    saves_starts_ = digests() == restored;
+    if (saves_starts_) starts_->Add(std::move(start));
   }
   runs_ = runs;
-  has_shared_ = has_shared_ || saves_starts_;
+  has_restored_ = has_restored_ || saves_starts_;
+}
+
+bool Trials::FitsStart(const RunConfig& config) {
+  RunSurroundings restoring;
+  restoring.saved_start = starts_->Find(config);
+  if (restoring.saved_start == nullptr) return false;
+  std::unique_ptr<WorkloadProgram> program = starts_->TakeProgram(config);
+  restoring.workload_program = program.get();
+  const bool fits = FitsSavedStart(config, restoring);
+  starts_->KeepProgram(std::move(program));
+  return fits;
 }
 
 const Trial* Trials::RunHere(const RunConfig& config, const RunSurroundings& surroundings) {
@@ -228,17 +237,18 @@ const Trial* Trials::RunHere(const RunConfig& config, const RunSurroundings& sur
 }
 
 void Trials::ShareUncheckedStart(const RunConfig& config) {
-  if (ProbeSnapshots() == 0 && SaveStart(config, SeedTrial())) has_shared_ = true;
+  if (ProbeSnapshots() != 0) return;
+  const TrialRequest request = SeedTrial();
+  starts_ = std::make_shared<StartCache>();
+  has_restored_ = SaveStart(config, &request) || has_restored_;
 }
 
 absl::StatusOr<Trial> Trials::RunOne(const RunConfig& config, TrialRequest request, bool is_required) {
   request.wants_details = true;
   request.describe = describe;
-  RunSurroundings restoring;
-  restoring.saved_start = start_.get();
   // A start with a crash cannot be saved, but a later run may not need that crash.
-  if (saves_starts_ && !stopped() && !StartCrashOf(config).has_value() && !FitsSavedStart(config, restoring)) {
-    saves_starts_ = SaveStart(config, request);
+  if (saves_starts_ && !stopped() && !StartCrashOf(config).has_value() && !FitsStart(config)) {
+    saves_starts_ = SaveStart(config, &request);
     if (saves_starts_) CheckStart(config, request);
   }
   std::optional<Trial> result;

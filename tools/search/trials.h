@@ -14,6 +14,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "tools/run/worker_pool.h"
+#include "tools/search/start_cache.h"
 #include "tools/search/trial.h"
 
 namespace gyre {
@@ -52,10 +53,14 @@ class Trials {
   // From now on, runs share a snapshot of their start, and the workload program outside the simulation. `recorded` is
   // the result of a run without either.
   void ShareStarts(const RunSummary& recorded);
-  // Saves the start of `config` for the runs that follow, if a snapshot can hold it. The caller must repeat a failure
-  // without the snapshot.
+  // From now on, runs use the starts and the programs of `cache`. A run with a start seed also saves its start there.
+  // The caller must repeat a failure without them.
+  void ShareUnchecked(std::shared_ptr<StartCache> cache) { starts_ = std::move(cache); }
+  // Replaces the saved starts by that of `config`, if a snapshot can hold it. The caller must repeat a failure too.
   void ShareUncheckedStart(const RunConfig& config);
-  bool has_shared() const { return has_shared_; }
+  // nullptr if runs share nothing.
+  const std::shared_ptr<StartCache>& starts() const { return starts_; }
+  bool has_shared() const { return has_restored_ || (starts_ != nullptr && starts_->has_reused_program()); }
   // False if runs shared their start, and none had the digests of `rerun`, which repeats a trial from its beginning.
   bool IsConfirmedBy(const RunSummary& rerun) const;
 
@@ -105,7 +110,9 @@ class Trials {
   const Trial* Cached(const std::string& key, const TrialRequest& request) const;
   const Trial* Finish(Job job, const WorkerPool::Ended& ended);
   std::unique_ptr<WorkloadProgram> TakeProgram(const RunConfig& config, const TrialRequest& request);
-  bool SaveStart(const RunConfig& config, const TrialRequest& request);
+  bool FitsStart(const RunConfig& config);
+  void SaveStartOfGroup(const RunConfig& config);
+  bool SaveStart(const RunConfig& config, const TrialRequest* request);
   void CheckStart(const RunConfig& config, const TrialRequest& request);
 
   const size_t jobs_;
@@ -120,11 +127,9 @@ class Trials {
   absl::Status last_error_;
   std::map<std::string, Trial> cache_;
   std::set<std::string> digests_;  // of the recorded run and of all trials
-  bool saves_starts_ = false;
-  bool shares_programs_ = false;
-  bool has_shared_ = false;
-  std::shared_ptr<SavedStart> start_;  // nullptr: none
-  std::vector<std::unique_ptr<WorkloadProgram>> idle_programs_;
+  bool saves_starts_ = false;  // for single runs, with a check
+  bool has_restored_ = false;
+  std::shared_ptr<StartCache> starts_;
 };
 
 }  // namespace gyre

@@ -76,19 +76,20 @@ FailureGate GateOf(const SavedFailure& failure) { return {.failure = failure.ide
 
 std::vector<VariantRun> RunVariants(VariantMaker& maker, const std::vector<uint64_t>& numbers, const FailureGate* last,
                                     Trials* trials) {
-  std::map<size_t, Variant> started;
-  const auto make = [&](size_t i) { return (started[i] = maker.Make(numbers[i])).config; };
+  const std::vector<Variant> variants = maker.MakeAll(numbers);
+  const auto make = [&](size_t i) { return variants[i].config; };
   TrialRequest request = {.describe = trials->describe};
   request.run = [&](size_t i, const RunConfig&, RunSurroundings surroundings, Json* report) {
-    return RunVariant(started.at(i), std::move(surroundings), report);
+    return RunVariant(variants[i], std::move(surroundings), report);
   };
   std::map<size_t, VariantRun> finished;
   trials->RunEach(numbers.size(), make, request, [&](size_t i, const Trial& trial) {
     const bool passes = trial.summary.valid == Validity::kValid && trial.report.Find("exercised")->AsBool();
-    RunConfig config = std::move(started.extract(i).mapped().config);
+    RunConfig config = make(i);
     const Json& followed = *trial.report.Find("followed");
     if (!followed.is_null()) config = WithFollowed(std::move(config), followed);
-    finished[i] = {numbers[i], trial.summary, std::move(config), passes, !followed.is_null()};
+    finished[i] = {numbers[i], trial.summary, std::move(config), passes,
+                   !followed.is_null() || trial.is_restored || trials->has_shared()};
     for (const Json& op : trial.report.Find("missed")->AsArray()) finished[i].missed.insert(op.AsUint());
     finished[i].unreached = trial.report.Find("unreached")->AsString();
     finished[i].successes = *trial.report.Find("successes");

@@ -21,7 +21,7 @@ struct VariantRun {
   RunConfig config;  // repeats the run without a Follower
   // The run is valid, a saved operation succeeded again, and no restart was missed. Only that is evidence of a fix.
   bool passes = false;
-  bool was_followed = false;
+  bool needs_rerun = false;      // a Follower, a snapshot or a shared workload program may have changed the run
   std::set<size_t> missed = {};  // as from MissedOperations, and the operation after a MissedRestart
   std::string unreached = {};    // the node of a MissedRestart
   Duration length = {};          // from the start of the main phase to the end of the run

@@ -54,6 +54,7 @@ std::vector<VariantRun> FreshSeeds::Run(const std::vector<RunConfig>& configs, c
     known_[keys[open[i]]] = {.summary = trial.summary,
                              .config = make(i),
                              .passes = trial.summary.valid == Validity::kValid,
+                             .needs_rerun = trial.is_restored || trials->has_shared(),
                              .successes = trial.report};
     return extend();
   });

@@ -10,6 +10,7 @@
 #include "sim/loop/disturbance.h"
 #include "tools/search/changes.h"
 #include "tools/search/node_map.h"
+#include "tools/search/start_cache.h"
 #include "tools/variants/timing.h"
 
 namespace gyre {
@@ -72,6 +73,20 @@ Variant VariantMaker::Make(uint64_t number) {
   return variant;
 }
 
+std::vector<Variant> VariantMaker::MakeAll(const std::vector<uint64_t>& numbers) {
+  std::vector<Variant> variants(numbers.size());
+  std::vector<RunConfig*> configs;
+  size_t known = 0;  // variants at the front that failed before the change
+  for (size_t i = 0; i < numbers.size(); ++i) {
+    variants[i] = Make(numbers[i]);
+    configs.push_back(&variants[i].config);
+    if (known == i && std::ranges::binary_search(failure_.failing, numbers[i])) ++known;
+  }
+  // If some variants passed before the change, the others may have failed because of their starts.
+  if (shares_starts_) GroupByStart(configs, failure_.failing.size() < failure_.variants ? known : 0);
+  return variants;
+}
+
 Variant VariantMaker::MakeWithoutWaits(uint64_t number) {
   if (HasNode(config_, &NodeTraits::takes_aimed_pauses)) {
     // Seeds that share a runner's start also share its random numbers.
@@ -95,7 +110,7 @@ Variant VariantMaker::MakeWithoutWaits(uint64_t number) {
   }
   if (!style.frees_decisions) variant.messages = failure_.messages;
   if (number == 0) return variant;
-  config.seed += number * config.seeds_per_start;
+  config = WithSeed(config_, config_.seed + number * config_.seeds_per_start);
   if (style.frees_decisions) FreeDecisions(&config);
   // The delays of a real server's start, and the messages that are aimed at, have other keys now.
   std::erase_if(config.overrides, [&](const Decision& each) {

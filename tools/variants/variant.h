@@ -30,6 +30,9 @@ class VariantMaker {
 
   // The same number always gives the same variant. Variant 0 keeps the seed, and only follows the cues.
   Variant Make(uint64_t number);
+  // The same, but they share starts if that was asked for.
+  std::vector<Variant> MakeAll(const std::vector<uint64_t>& numbers);
+  void ShareStarts() { shares_starts_ = true; }
   // All later variants get these waits.
   void set_waits(Waits waits) { waits_ = std::move(waits); }
 
@@ -40,6 +43,7 @@ class VariantMaker {
   const SavedFailure& failure_;
   PauseAimer aimer_;
   Waits waits_;
+  bool shares_starts_ = false;
 };
 
 }  // namespace gyre

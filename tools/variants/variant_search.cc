@@ -63,15 +63,6 @@ std::vector<uint64_t> OrderOf(const SavedFailure& failure, size_t count) {
   return numbers;
 }
 
-// A Follower's run and its plain configuration have the same events. If they should ever differ, gyre has no run to
-// show, and the search goes on.
-bool IsRepeatable(const VariantRun& run, Trials* trials) {
-  const auto fails = [&](const Trial& trial) {
-    return MatchOf(run.summary.failure, trial.summary) == FailureMatch::kSame;
-  };
-  return !run.was_followed || trials->First(1, [&](size_t) { return run.config; }, fails).has_value();
-}
-
 // A suite has other flaky tests, and a scenario of a few operations says nothing about availability. The recovery
 // check draws new operations, which meet the other bugs of a program.
 bool IsDecisive(const VariantRun& different) {
@@ -97,7 +88,9 @@ class FailureSearch {
                 const VariantSearchOptions* options, VariantSearch* search)
       : config_(*config), saved_(*saved), replay_(*replay), options_(*options), search_(*search) {}
 
-  void Run() {
+  // Returns whether a snapshot or a shared workload program may have changed a run.
+  bool Run() {
+    if (shares_starts_) maker_.ShareStarts();
     const std::unique_ptr<Trials> trials = MakeTrials(2 * count_);
     const bool follows = !saved_.cues.empty() || !saved_.messages.empty();
     if ((follows || is_command_) && !search_.uses_proof) plain_ = RunVariantZero(trials.get());
@@ -105,12 +98,16 @@ class FailureSearch {
     if (has_missed_ && !search_.uses_proof && !is_decided() && !is_cut_short_) RunWithWaits();
     if (!is_decided() && !is_command_ && !search_.uses_proof && !options_.is_for_bisect) RunOtherFaults();
     if (!is_decided() && !is_command_ && options_.has_fresh_seeds) RunFreshSeeds();
-    if (is_decided() || Interrupted()) return;
+    if (!is_decided() && !Interrupted()) Conclude();
+    return starts_ != nullptr && (shares_starts_ || starts_->has_reused_program());
+  }
+
+ private:
+  void Conclude() {
     search_.not_exercised = WhyNotExercised();
     if (search_.doubt.empty()) search_.doubt = WhyWeak();
   }
 
- private:
   bool is_decided() const { return search_.same || search_.is_in_saved_test || !search_.not_exercised.empty(); }
 
   uint64_t CountOfVariants() const {
@@ -125,6 +122,7 @@ class FailureSearch {
   std::unique_ptr<Trials> MakeTrials(Trials::Clock::time_point deadline) {
     auto trials = std::make_unique<Trials>(options_.pool, deadline);
     trials->describe = options_.describe;
+    trials->ShareUnchecked(starts_);
     trials->progress = [this, own = trials.get(), before = search_.tried + search_.pauses.runs] {
       options_.progress(before + own->runs());
     };
@@ -154,7 +152,7 @@ class FailureSearch {
   void RunRound(std::vector<VariantRun> extra, Trials* trials) {
     // A variant that checks nothing is replaced, unless the user has set the number.
     const uint64_t limit = options_.count ? count_ - (is_command_ ? 0 : extra.size()) : 2 * count_;
-    Tally(std::move(extra), trials);
+    Tally(std::move(extra));
     const std::vector<uint64_t> order = OrderOf(saved_, limit);
     for (uint64_t next = 0; !is_decided() && next < limit && passes_ < count_ && !is_cut_short_;) {
       const auto from = order.begin() + static_cast<ptrdiff_t>(next);
@@ -162,14 +160,14 @@ class FailureSearch {
       std::vector<VariantRun> runs = RunVariants(maker_, {from, from + static_cast<ptrdiff_t>(size)}, &gate_, trials);
       is_cut_short_ = runs.size() < size && (runs.empty() || !gate_.IsIn(runs.back().summary));
       next += runs.size();
-      passes_ += Tally(std::move(runs), trials);
+      passes_ += Tally(std::move(runs));
       if (search_.is_decisive) break;
     }
     error_.Update(trials->failure());
   }
 
   // Returns the number of passes.
-  uint64_t Tally(std::vector<VariantRun> runs, Trials* trials) {
+  uint64_t Tally(std::vector<VariantRun> runs) {
     const uint64_t before = search_.passed;
     for (VariantRun& run : runs) {
       const bool is_original = is_command_ && run.number == 0;
@@ -179,12 +177,7 @@ class FailureSearch {
       has_missed_ = has_missed_ || !run.missed.empty();
       if (!run.unreached.empty()) unreached_ = run.unreached;
       if (run.passes && !is_original) ++search_.passed;
-      const bool is_shown = gate_.IsIn(run.summary) || (run.summary.valid == Validity::kInvalid && !search_.different);
-      if (is_shown && !IsRepeatable(run, trials)) {
-        has_unrepeated_ = true;
-      } else {
-        Add(run, gate_.Match(run.summary), IsDecisive(run) && !options_.is_known(run.summary));
-      }
+      Add(run, gate_.Match(run.summary), IsDecisive(run) && !options_.is_known(run.summary));
     }
     return search_.passed - before;
   }
@@ -193,11 +186,15 @@ class FailureSearch {
   void RunOtherFaults() {
     std::vector<RunConfig> configs = WithOtherFaults(plain_.empty() ? config_ : plain_[0].config);
     configs.resize(std::min<size_t>(configs.size(), count_));
+    // These runs have the same seed, and so the same start.
+    for (RunConfig& each : configs) {
+      if (shares_starts_ && configs.size() > 1) each.start_seed = StartSeedOf(each);
+    }
     const std::unique_ptr<Trials> trials = MakeTrials(configs.size());
     for (VariantRun& run : FreshSeeds().Run(configs, saved_.identity, {}, trials.get())) {
       ++search_.other_faults;
       run.name = "a variant with another kind of fault";
-      if (MatchOf(saved_.identity, run.summary, true) == FailureMatch::kSame) search_.same = run;
+      if (MatchOf(saved_.identity, run.summary, true) == FailureMatch::kSame && Repeats(run)) search_.same = run;
     }
     error_.Update(trials->failure());
   }
@@ -219,6 +216,9 @@ class FailureSearch {
     if (options_.is_for_bisect && SiteOf(saved_.identity).empty()) {
       for (RunConfig& each : configs) each = WithKindsOf(config_, std::move(each));
     }
+    std::vector<RunConfig*> fresh;
+    for (size_t i = search_.uses_proof ? 0 : 1; i < configs.size(); ++i) fresh.push_back(&configs[i]);
+    if (shares_starts_) GroupByStart(fresh);
     for (VariantRun& run : options_.fresh_seeds->Run(configs, saved_.identity, budget, trials.get())) {
       const bool is_fresh = search_.uses_proof || std::exchange(search_.has_original, true);
       run.name = is_fresh ? Concat("fresh seed ", ToString(SeedOf(run.config))) : kOriginalRun;
@@ -233,10 +233,11 @@ class FailureSearch {
   void Add(const VariantRun& run, FailureMatch match, bool may_decide) {
     const bool is_in_test = match == FailureMatch::kSameTest;
     if (match == FailureMatch::kSame) {
-      search_.same = run;
+      if (Repeats(run)) search_.same = run;
     } else if (run.summary.valid == Validity::kInvalid) {
       const auto rank = std::pair(is_in_test, is_in_test || may_decide);
       if (search_.different && rank <= std::pair(search_.is_in_saved_test, search_.is_decisive)) return;
+      if (!Repeats(run)) return;
       search_.different = run;
       std::tie(search_.is_in_saved_test, search_.is_decisive) = rank;
     } else if (run.summary.valid == Validity::kValid) {
@@ -244,6 +245,20 @@ class FailureSearch {
       CheckTolerated(saved_.identity, run.summary.failed_tests.tolerated, &search_);
       if (!search_.passing.has_value()) search_.passing = run;
     }
+  }
+
+  // If the failure does not repeat as `gyre replay` would run it, gyre has no run to show.
+  bool Repeats(const VariantRun& run) {
+    if (!run.needs_rerun) return true;
+    const auto fails = [&](const Trial& trial) {
+      return MatchOf(run.summary.failure, trial.summary) == FailureMatch::kSame;
+    };
+    const Trials::Clock::time_point deadline = InSeconds(60 + 10 * (run.summary.wall_seconds + replay_.wall_seconds));
+    Trials plain(options_.pool, deadline);
+    plain.describe = options_.describe;
+    const bool repeats = plain.First(1, [&](size_t) { return run.config; }, fails).has_value();
+    has_unrepeated_ = has_unrepeated_ || !repeats;
+    return repeats;
   }
 
   std::string WhyNotExercised() {
@@ -285,13 +300,15 @@ class FailureSearch {
   const uint64_t needed_seeds_ = FreshSeedsNeeded(config_.found_by);
   const uint64_t count_ = CountOfVariants();
   const FailureGate gate_ = GateOf(saved_);
+  const bool shares_starts_ = options_.may_share && replay_.has_costly_start && !is_command_;
+  const std::shared_ptr<StartCache> starts_ = options_.may_share ? std::make_shared<StartCache>() : nullptr;
   VariantMaker maker_{&config_, &saved_};
   WitnessCheck witness_{saved_.identity, config_};
   std::vector<VariantRun> plain_;  // variant 0 without waits, if it has run
   uint64_t passes_ = 0;            // of the last round
   std::string unreached_;          // as in VariantRun, from the last round
   bool has_missed_ = false;        // a variant has missed a saved operation
-  bool has_unrepeated_ = false;    // a run failed with a Follower, but not without
+  bool has_unrepeated_ = false;    // a run failed, but its plain rerun did not
   bool is_cut_short_ = false;
   absl::Status error_;
 };
@@ -321,7 +338,16 @@ VariantSearch SearchOnce(const Recorded& recorded, RunConfig config, const RunSu
   }
   CheckTolerated(recorded.failure->identity, search.pauses.tolerated, &search);
   config = WithScript(std::move(config));
-  FailureSearch(&config, &*recorded.failure, &replay, &options, &search).Run();
+  const VariantSearch before = search;
+  const bool has_shared = FailureSearch(&config, &*recorded.failure, &replay, &options, &search).Run();
+  if (!has_shared || search.not_exercised.empty() || uses_proof) return search;
+  // An inexact copy must not keep a real fix from passing.
+  FreshSeeds own_seeds;
+  VariantSearchOptions alone = options;
+  alone.may_share = false;
+  alone.fresh_seeds = &own_seeds;
+  search = before;
+  FailureSearch(&config, &*recorded.failure, &replay, &alone, &search).Run();
   return search;
 }
 

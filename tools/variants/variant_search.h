@@ -42,6 +42,7 @@ struct VariantSearchOptions {
   std::optional<uint64_t> count;  // of variants, and of fresh seeds; nullopt: from the saved measurements
   bool is_for_bisect = false;
   bool has_fresh_seeds = true;
+  bool may_share = true;      // starts, and the workload program
   bool is_for_proof = false;  // fresh seeds then get more time
   // Files with a FixProof share one budget.
   size_t fixed_files = 1;

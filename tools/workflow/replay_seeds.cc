@@ -91,6 +91,7 @@ std::string Send(const SeedOutcome& outcome) {
                          {"did_less", outcome.run.did_less},
                          {"has_edits", outcome.has_edits},
                          {"in_recovery", outcome.run.summary.in_recovery},
+                         {"has_costly_start", outcome.run.summary.has_costly_start},
                          {"failed_tests", ToJson(outcome.run.summary.failed_tests)},
                          {"result", ToJson(outcome.run.summary)}})
       .Dump();
@@ -102,6 +103,7 @@ SeedOutcome Receive(const std::string& line) {
   ScenarioRun run = {*SummaryFromJson(*json->Find("result")), static_cast<ScenarioRun::End>(json->Find("end")->AsInt()),
                      json->Find("did_less")->AsBool()};
   run.summary.in_recovery = json->Find("in_recovery")->AsBool();
+  run.summary.has_costly_start = json->Find("has_costly_start")->AsBool();
   run.summary.failed_tests = FailedTestsFromJson(*json->Find("failed_tests"));
   return {static_cast<ExitStatus>(json->Find("status")->AsInt()),
           static_cast<Reproduction>(json->Find("reproduction")->AsInt()), json->Find("text")->AsString(), run,

@@ -162,7 +162,7 @@ void MoveDatePastEdits(const RunRecord& record, RunConfig* config, std::vector<s
 
 RunConfig UnshrunkRunOf(RunConfig config, uint64_t seed) {
   constexpr Duration kShortestRun = Seconds(20);  // that leaves room for faults
-  config.seed = seed;
+  config = WithSeed(std::move(config), seed);
   const bool is_shortened = IsReduced(config);
   config.overrides.clear();
   config.script.reset();
@@ -293,6 +293,7 @@ std::vector<RunConfig> RunsOfTest(const RunConfig& replay, const StackOfReplay& 
     CopyPrograms(source, &run);
     run.relocation = replay.relocation;
     run.date = replay.date;
+    if (i == 0 && seed == replay.seed) run.start_seed = replay.start_seed;
     run.found_by = replay.found_by;
     run.found_by.seed.reset();
     if (i > 0) run.found_by.first_seed = kFreshSeeds + 1;

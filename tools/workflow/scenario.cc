@@ -65,6 +65,8 @@ std::unique_ptr<Trials> TrialsOfVariants(const Scenario& scenario, const JobOpti
       std::max(kMinBudgetSeconds, kMinBudgetRuns * scenario.record.result.wall_seconds));
   auto trials =
       std::make_unique<Trials>(pool, Trials::Clock::now() + std::chrono::ceil<Trials::Clock::duration>(budget));
+  // Only the workload program is shared. Each variant needs its own start, to measure whether the start matters.
+  trials->ShareUnchecked(std::make_shared<StartCache>());
   trials->progress = [=, own = trials.get()] {
     progress->ShowOrLog(Concat("Measuring how often variants fail, for up to ", static_cast<int64_t>(budget.count()),
                                " s: ", Counted(own->runs(), "run")));

@@ -194,7 +194,10 @@ class ProcessHost : public Host {
   }
 
   void Reconfigure(HostConfig config) override {
-    config_ = std::move(config);
+    const bool watched_code = std::exchange(config_, std::move(config)).watches_code_from.has_value();
+    if (watched_code != config_.watches_code_from.has_value()) {
+      for (auto& [kind, filters] : filters_) filters = MakeFilters(kind);
+    }
     PinTo(config_.core);
     SetNodeAddresses(config_.addresses);
     for (NodeState* node : Running()) node->call_log.resize(std::min(node->call_log.size(), config_.keep_calls));
@@ -213,6 +216,9 @@ class ProcessHost : public Host {
   }
 
  private:
+  // Whether a node has a memory limit, runs a user's command, is a container, and sees published ports.
+  using FilterKind = std::tuple<bool, bool, bool, bool>;
+
   std::vector<NodeState*> Running() const {
     std::vector<NodeState*> running;
     for (const ProcessNode* node : nodes_) {
@@ -252,27 +258,31 @@ class ProcessHost : public Host {
 
   const NodeFilters& FiltersOf(const NodeSpec& spec) {
     if (config_.trace_node == spec.name && !config_.PreemptsAnywhere()) return tracing_filters_;
-    const bool watch_memory = spec.limits.memory_bytes != 0;
-    const bool published = config_.PublishesPortsTo(spec);
-    const auto [made, is_new] = filters_.try_emplace({watch_memory, spec.command.has_value(), published});
+    const FilterKind kind = {spec.limits.memory_bytes != 0, spec.command.has_value(), spec.container.has_value(),
+                             config_.PublishesPortsTo(spec)};
+    const auto [made, is_new] = filters_.try_emplace(kind);
+    if (is_new) made->second = MakeFilters(kind);
+    return made->second;
+  }
+
+  NodeFilters MakeFilters(const FilterKind& kind) const {
+    const auto [watch_memory, is_command, is_container, published] = kind;
     FilterOptions options{.watch_memory = watch_memory,
                           .file_changes = config_.disk_use.changes || config_.watches_code_from.has_value(),
                           .file_reads = config_.disk_use.reads,
                           .closing = true,
-                          .owners = spec.command.has_value(),
-                          .is_container = spec.container.has_value(),
+                          .owners = is_command,
+                          .is_container = is_container,
                           .published = published};
-    if (is_new) {
-      made->second.usual = MakeFilter(options);
-      options.virtual_pids = true;
-      made->second.of_virtual_pids = MakeFilter(options);
-    }
-    return made->second;
+    NodeFilters filters;
+    filters.usual = MakeFilter(options);
+    options.virtual_pids = true;
+    filters.of_virtual_pids = MakeFilter(options);
+    return filters;
   }
 
   HostConfig config_;
-  // By whether they watch memory, are a user's command's, and are of a node that sees published ports.
-  std::map<std::tuple<bool, bool, bool>, NodeFilters> filters_;
+  std::map<FilterKind, NodeFilters> filters_;  // nodes refer to them
   const NodeFilters tracing_filters_;
   std::vector<ProcessNode*> nodes_;  // made; they outlive all calls but the destructor
   std::optional<Watchdog> watchdog_{std::in_place};  // none while frozen, because a fork would lose its thread

@@ -193,6 +193,14 @@ exit 1
         run = re.search(r"^Continue the search: +\S+ shrink (\S+) --time-budget 60$", done.out, re.M)[1]
         self.assertTrue(os.path.samefile(self.path(run), self.path("store/latest")))
 
+    def test_a_search_without_time_for_a_second_run_makes_none(self):
+        self.gyre("test", "-w", "unique-ids", "--bin", os.path.join(runs.HERE, "../nodes/python/unique-ids-wrong.py"), "--seed", "1",
+                  "--node-count", "2", "--time-limit", "2", "--env", "PATH=/usr/bin:/bin", status=1)
+        given = os.path.realpath(self.path("store/latest"))
+        done = self.gyre("shrink", "--time-budget", "0.001", "--json", status=1)
+        self.assertTrue(os.path.samefile(self.path(done.json()["store"]), given))
+        self.assertFalse(done.json()["finished"])
+
     def test_kept_operations_stay_at_their_nodes(self):
         """The clients are saturated, so they would take other operations after a removal."""
         self.gyre("test", "-w", "unique-ids", "--bin", os.path.join(runs.HERE, "../nodes/python/unique-ids-wrong.py"), "--seed", "1",

@@ -165,7 +165,9 @@ class Searches(SnapshotTestCase):
                 found = []
                 for option in ("--no-snapshots", ""):
                     printed = self.sh(f"gyre {command} {run} --json --jobs 1 --time-budget 600 {option}", status)
-                    found.append((self.record(json.loads(printed.splitlines()[-1])[field])["config"], re.findall(r"(\d+)\s+runs,", printed)))
+                    stored = json.loads(printed.splitlines()[-1])[field]
+                    report = self.sh(f"cat {stored}/stacks.json {stored}/experiments.json") if command == "shrink" else ""
+                    found.append((self.record(stored)["config"], re.findall(r"(\d+)\s+runs,", printed), report))
                     self.assertEqual(self.outcomes().get("inherited", 0) > 3, option == "")
                 self.assertEqual(found[0], found[1])
 

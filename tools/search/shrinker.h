@@ -56,6 +56,7 @@ class Shrinker {
   const RunSize& size() const { return size_; }
   const std::vector<PassTally>& tallies() const { return tallies_; }
   bool is_finished() const { return is_finished_; }
+  bool has_changed() const { return accepted_ > 1; }
 
   bool has_minimal_faults = false;    // each remaining fault was found to be needed
   bool keeps_subject = false;  // another operation of the witness must not show the failure instead

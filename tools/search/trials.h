@@ -95,6 +95,8 @@ class Trials {
   uint64_t runs() const { return runs_; }
   double cpu_seconds() const { return cpu_seconds_; }
   bool stopped() const;
+  // Whether the whole budget is spent, including the reserve.
+  bool is_overdue() const { return Clock::now() >= deadline_; }
   // Why a run had no result: its program could not start, or gyre crashed. Such a run neither fails nor passes.
   const absl::Status& failure() const { return failure_; }
 

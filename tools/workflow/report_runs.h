@@ -13,8 +13,9 @@
 namespace gyre {
 
 // Adds stacks.json and experiments.json to the shrinker's result, which is stored in `directory`. It costs at most four
-// runs. `store` has room for their files.
-absl::Status AddReportRuns(const Shrinker& shrinker, const std::string& directory, const std::string& store);
+// runs, and only the first starts once `search` is overdue. `store` has room for their files.
+absl::Status AddReportRuns(const Shrinker& shrinker, const Trials& search, const std::string& directory,
+                           const std::string& store);
 
 struct NeededFault {
   const RunConfig& config;  // of the failing run

@@ -95,6 +95,13 @@ absl::StatusOr<ShrunkRun> ShrinkStored(const std::string& place, const Recorded&
                       .passes = shrinker.tallies(),
                       .thresholds = shrinker.thresholds};
   request.on_shrunk(shrunk);
+  // If the first run has used up the time, a second one would only store it again.
+  if (!shrinker.has_changed() && !shrunk.is_finished &&
+      shrinker.trial().summary.digest == recorded.record.result.digest && !recorded.store.empty()) {
+    shrunk.directory = recorded.store;
+    request.on_stored(shrunk);
+    return shrunk;
+  }
   const absl::StatusOr<StoredRun> run = StoreSmallest(shrinker, trials, reruns, request.store, console);
   if (absl::IsOutOfRange(run.status()) && request.uses_snapshots) {
     console.Print(kSnapshotDiffers);
@@ -109,10 +116,9 @@ absl::StatusOr<ShrunkRun> ShrinkStored(const std::string& place, const Recorded&
   PointToSmaller(recorded.store, shrunk);
   const bool was_interrupted = Interrupted();
   request.on_stored(shrunk);
-  // With so little time, the user wants a quick answer.
-  if (request.search.time_budget < Seconds(1) || was_interrupted) return shrunk;
+  if (trials.is_overdue() || was_interrupted) return shrunk;
   progress.Show("Comparing the run with runs that pass");
-  const absl::Status added = AddReportRuns(shrinker, shrunk.directory, request.store);
+  const absl::Status added = AddReportRuns(shrinker, trials, shrunk.directory, request.store);
   progress.Clear();
   if (!added.ok()) console.Complain(added);
   return shrunk;

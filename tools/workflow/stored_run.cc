@@ -105,7 +105,7 @@ absl::Status WithKeptLogs(const absl::Status& error, const RunConfig& config, co
 
 absl::StatusOr<StoredRun> RunAndWriteOnce(const RunConfig& config, const StoredRunOptions& options) {
   RunSurroundings surroundings = options.surroundings;
-  if (!surroundings.directory.empty()) surroundings.keep_calls = kMostRecordedCalls;
+  if (!surroundings.directory.empty() && options.keeps_calls) surroundings.keep_calls = kMostRecordedCalls;
   if (options.doublecheck) surroundings.keep_calls = kMostComparedCalls;
   Payloads payloads(kMaxDecodedBytes);
   if (!surroundings.directory.empty()) {

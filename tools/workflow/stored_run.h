@@ -23,6 +23,7 @@ struct StoredRunOptions {
   std::string second_directory = {};  // for the second run's files; empty: none
   bool write_valid = true;            // false: only failing runs get more than their streamed files
   bool decode_valid = false;          // true: a passing run gets its requests.jsonl too
+  bool keeps_calls = true;            // false: no last system calls are stored, so the run can restore a search's start
 };
 
 struct StoredRun {

@@ -152,7 +152,11 @@ void Shrinker::Shrink() {
   }
   if (has_steps) {
     // A long outage after the failure would make each candidate expensive.
-    if (shows_in_main_phase() && best_.time_limit > shown() + Seconds(30)) RunPass({"time", ShortenTime});
+    const bool is_slow = trial_.is_expensive;
+    if (is_slow || (shows_in_main_phase() && best_.time_limit > shown() + Seconds(30))) RunPass({"time", ShortenTime});
+    // These candidates are shorter than the run, and so are all later ones if they fail.
+    if (is_slow && size_.pauses == 0) RunPass({"witness", TryWitness});
+    if (is_slow) RunPass({"early end", EndEarly});
     once({{"long outage", CutLongOutage},
           start_crash,
           no_pauses,

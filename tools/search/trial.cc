@@ -13,6 +13,7 @@
 #include "tools/run/run_script.h"
 #include "tools/run/script_json.h"
 #include "tools/run/workload_program.h"
+#include "tools/search/sweep/doublecheck.h"
 #include "tools/search/sweep/line_coverage.h"
 #include "tools/trace/recorder.h"
 
@@ -190,6 +191,7 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
                          {"failed_tests", ToJson(summary.failed_tests)},
                          {"is_restored", result->is_restored},
                          {"events", result->simulation.events},
+                         {"is_expensive", CostOf(*result) == RunCost::kExpensive},
                          {"has_unknown_outcome", std::ranges::any_of(result->simulation.history.ops(), is_unknown)},
                          {"objects", std::move(objects)},
                          {"lines", request.lines == nullptr ? Json() : NewLines(*request.lines, lines)},
@@ -212,6 +214,7 @@ absl::StatusOr<Trial> ParseTrial(const std::string& reply, const RunConfig& conf
   trial.summary.failed_tests = FailedTestsFromJson(*json->Find("failed_tests"));
   trial.is_restored = json->Find("is_restored")->AsBool();
   trial.events = json->Find("events")->AsUint();
+  trial.is_expensive = json->Find("is_expensive")->AsBool();
   trial.has_unknown_outcome = json->Find("has_unknown_outcome")->AsBool();
   trial.objects = json->Find("objects")->AsArray();
   trial.report = json->Take("report");

@@ -62,6 +62,7 @@ struct Trial {
   Json report;          // of TrialRequest::report
   bool is_restored = false;
   uint64_t events = 0;
+  bool is_expensive = false;  // by CostOf, which does not depend on the machine
   bool has_unknown_outcome = false;
   // The rest is set only if the request asked for details.
   bool has_details = false;

@@ -38,6 +38,17 @@ HALF_OPEN_FAULTS = """\
 
 
 class BusyMachine(runs.RunsTestCase):
+    @runs.long
+    def test_a_search_with_little_cpu_says_so(self):
+        core = str(min(os.sched_getaffinity(0)))
+        for _ in range(4):
+            rival = subprocess.Popen(["taskset", "-c", core, "sh", "-c", "while :; do :; done"])
+            self.addCleanup(rival.wait)
+            self.addCleanup(rival.kill)
+        words = ["sweep", "-w", "echo", "--bin", runs.built("cpp-echo"), "--time-limit", "1", "--time-budget", "3"]
+        done = subprocess.run(["taskset", "-c", core, runs.GYRE, *words], cwd=self.scratch, capture_output=True, text=True, check=True)
+        self.assertRegex(done.stdout, r"The machine was busy: each run got \d\d?% of a core")
+
     def stalled_run(self, name: str, stalls: dict[int, float]) -> tuple[list[str], str, str]:
         """The nodes' log and both digests of a run that is stopped for so many seconds after these lines of the log.
 

@@ -104,6 +104,7 @@ class BisectRun {
     } else if (trials.stopped()) {
       console_.Print("The time budget cut the search short, so the answer may depend on this machine's load.\n");
     }
+    if (trials.stopped() && trials.failure().ok() && !Interrupted()) console_.Print(BusyMachineNote());
     const std::optional<ExitStatus> end = Conclude(bisector, config, *recorded, trials);
     if (!end.has_value()) {
       console_.Print(kSnapshotDiffers);

@@ -21,6 +21,7 @@
 #include "tools/explain/command_hints.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/results.h"
+#include "tools/explain/search_text.h"
 #include "tools/explain/story/evidence.h"
 #include "tools/explain/suite_report.h"
 #include "tools/explain/sweep_report.h"
@@ -346,6 +347,7 @@ class CommandRuns {
                                 is_out_of_time_ ? ", until --time-budget ran out" : "",
                                 wanted.empty() ? " No failure has the text of --match." : ""));
     }
+    if (is_out_of_time_) PrintList(BusyMachineNote());
     const std::vector<SuiteFailure> failures = SortFailures(wanted, runs, &aimer_, options_.search, console_);
     const SuiteReport::Entry* told = options_.keep_going || wanted.empty() ? nullptr : failures[0].entry;
     ExitStatus status = ExitStatus::kValid;

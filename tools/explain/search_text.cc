@@ -51,9 +51,18 @@ std::string CertaintySentence(const TurningPoint& turn) {
                 " of ", turn.fail_before.of, " fail.");
 }
 
+std::string BusyMachineNote() {
+  constexpr double kLeastUsualShare = 0.6;
+  const double share = CpuShareOfWorkers();
+  if (share >= kLeastUsualShare) return "";
+  return absl::StrFormat("The machine was busy: each run got %.0f%% of a core, so fewer runs fit into the time.\n",
+                         100 * share);
+}
+
 std::string AdviceToContinue(const std::string& run, const std::string& store, const SearchOptions& options) {
   const Duration budget = std::max(options.time_budget * 2, SearchOptions().time_budget);
-  return Concat("Continue the search:  ", ProgramName(), " shrink ", EscapeForTerminal(ShellWord(run)),
+  return Concat(BusyMachineNote(), "Continue the search:  ", ProgramName(), " shrink ",
+                EscapeForTerminal(ShellWord(run)),
                 store == DefaultStore() ? "" : Concat(" --store ", EscapeForTerminal(ShellWord(store))),
                 " --time-budget ", FormatDuration(budget, Seconds(1)), "\n");
 }

@@ -1,4 +1,4 @@
-// Text for the sizes and failure rates that searches return. Pure functions.
+// Text for the sizes and failure rates that searches return. One thread.
 #pragma once
 
 #include <string>
@@ -18,7 +18,10 @@ std::string ToString(const ItemBounds& item);
 // For a result of FindCertainMoment.
 std::string CertaintySentence(const TurningPoint& turn);
 
-// The line with the command that continues a search from its best run.
+// A line for a search that time has cut short, if other work took much of the CPU from this command. Otherwise empty.
+std::string BusyMachineNote();
+
+// The lines with that note, and with the command that continues a search from its best run.
 std::string AdviceToContinue(const std::string& run, const std::string& store, const SearchOptions& options);
 
 // "3 of 500 seeds (0.2 to 1.7%), 812 CPU seconds each"

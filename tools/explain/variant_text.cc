@@ -7,6 +7,7 @@
 #include "tools/base/console.h"
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
+#include "tools/explain/search_text.h"
 #include "tools/explain/story/evidence.h"
 #include "tools/resolve/printed_command.h"
 #include "tools/resolve/run_options.h"
@@ -40,8 +41,8 @@ std::string EvidenceOf(const VariantSearch& search, const RunConfig& config) {
     return "The replay passes. The search was short, because the file records the fix.\n";
   if (search.doubt.empty()) return "The replay passes: it exercised the saved failure, and no run failed.\n";
   if (search.uses_proof) return Concat("This pass is weak evidence: ", EscapeForTerminal(search.doubt), ".\n");
-  return Concat("This pass is weak evidence: ", EscapeForTerminal(search.doubt),
-                ".\nTo strengthen it, sweep: ", SweepFor(config), "\n");
+  return Concat("This pass is weak evidence: ", EscapeForTerminal(search.doubt), ".\n",
+                search.was_short_of_time ? BusyMachineNote() : "", "To strengthen it, sweep: ", SweepFor(config), "\n");
 }
 
 Json SearchToJson(const VariantSearch& search, const SavedFailure& saved, const RunConfig& config,

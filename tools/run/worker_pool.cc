@@ -24,6 +24,10 @@
 namespace gyre {
 namespace {
 
+// Seconds, of all finished workers.
+double cpu_of_workers = 0;
+double core_time_of_workers = 0;
+
 void SendToParent(int pipe, const std::string& line) {
   std::string_view rest = line;
   while (!rest.empty()) {
@@ -64,6 +68,11 @@ int PeekStatus(pid_t pid) {
 }
 
 }  // namespace
+
+double CpuShareOfWorkers() {
+  constexpr double kMinSeconds = 2;
+  return core_time_of_workers < kMinSeconds ? 1 : cpu_of_workers / core_time_of_workers;
+}
 
 size_t JobOptions::count() const { return jobs.value_or(AllowedCores().size()); }
 
@@ -183,6 +192,11 @@ bool WorkerPool::WaitOne(Ended* ended, std::optional<std::chrono::milliseconds> 
       ended->job = child.job;
       ended->wait_status = WaitFor(child.pid, &ended->cpu_seconds);
       ended->line = child.received.substr(0, child.received.find('\n'));
+      // With more jobs than cores, the workers keep each other waiting.
+      const double cores = std::min(1.0, static_cast<double>(AllowedCores().size()) / static_cast<double>(size_));
+      const std::chrono::duration<double> lifetime = std::chrono::steady_clock::now() - child.begun;
+      core_time_of_workers += cores * lifetime.count();
+      cpu_of_workers += ended->cpu_seconds;
       running_.erase(running_.begin() + static_cast<std::ptrdiff_t>(i));
       return !is_batch;
     }

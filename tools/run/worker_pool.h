@@ -27,6 +27,10 @@ struct JobOptions {
   size_t count() const;  // never 0
 };
 
+// The CPU time of this process's finished workers, as a share of the time in which each could have had a core. It is 1
+// until they have run for long enough to tell.
+double CpuShareOfWorkers();
+
 class WorkerPool {
  public:
   // What a child does: runs `job` on `core` and returns the line to send. It runs in the child only.
@@ -74,6 +78,7 @@ class WorkerPool {
     std::string received;
     bool is_batch = false;
     std::vector<uint64_t> unreported = {};  // jobs of a batch
+    std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
   };
   absl::Status Fork(uint64_t job, const std::function<void(int pipe, int core)>& run);
   bool TakeFromBatch(Ended* ended);

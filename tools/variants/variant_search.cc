@@ -104,6 +104,8 @@ class FailureSearch {
 
  private:
   void Conclude() {
+    search_.was_short_of_time = is_cut_short_ || (!is_command_ && options_.has_fresh_seeds &&
+                                                  search_.fresh < options_.count.value_or(needed_seeds_));
     search_.not_exercised = WhyNotExercised();
     if (search_.doubt.empty()) search_.doubt = WhyWeak();
   }

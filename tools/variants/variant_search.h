@@ -30,8 +30,9 @@ struct VariantSearch {
   bool has_original = false;  // the run before shrinking was repeated
   uint64_t fresh = 0;
   uint64_t fresh_passed = 0;
-  uint64_t other_faults = 0;  // runs of WithOtherFaults
-  bool uses_proof = false;    // the search was short, because the fix is proven
+  uint64_t other_faults = 0;       // runs of WithOtherFaults
+  bool uses_proof = false;         // the search was short, because the fix is proven
+  bool was_short_of_time = false;  // a budget has left out some runs
   // Clauses; empty if they do not apply.
   std::string not_exercised;  // why nothing is proven
   std::string doubt;          // why a pass is weak evidence

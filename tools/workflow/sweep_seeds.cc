@@ -25,6 +25,7 @@
 #include "tools/explain/describe.h"
 #include "tools/explain/hints.h"
 #include "tools/explain/results.h"
+#include "tools/explain/search_text.h"
 #include "tools/explain/sweep_report.h"
 #include "tools/resolve/old_version.h"
 #include "tools/run/cores.h"
@@ -508,7 +509,7 @@ class Sweep {
     if (!lacks_time_) return;
     console_.Print(Concat("\nThe time budget ran out.",
                           is_endless ? "" : Concat(" It left out ", all - report_.count(), " of ", all, " seeds."),
-                          "\n"));
+                          "\n", BusyMachineNote()));
   }
 
   ExitStatus End(const absl::Status& failure) {

@@ -51,7 +51,8 @@ bool IsSameOutcome(const RunSummary& recorded, RunSummary run) {
 }  // namespace
 
 absl::StatusOr<NeededInputs> FindNeededInputs(size_t count, const RunSummary& recorded, ReplayWithInputs replay,
-                                              const Console& console, std::chrono::seconds budget) {
+                                              const Console& console, std::chrono::seconds budget,
+                                              const std::vector<size_t>& likely) {
   const auto deadline = std::chrono::steady_clock::now() + budget;
   std::optional<NeededInputs> best;
   std::string problem = "The replay has another result.";
@@ -67,20 +68,24 @@ absl::StatusOr<NeededInputs> FindNeededInputs(size_t count, const RunSummary& re
   if (reproduces({})) return *std::move(best);
   Remaining all(count);
   std::iota(all.begin(), all.end(), 0);
-  if (count == 0 || Interrupted() || !reproduces(all)) return absl::AbortedError(problem);
+  const bool needs_only_likely = !likely.empty() && likely != all && reproduces(likely);
+  if (!needs_only_likely && (count == 0 || Interrupted() || !reproduces(all))) return absl::AbortedError(problem);
+  const Remaining& enough = needs_only_likely ? likely : all;
 
   StatusLine progress(console);
   bool is_late = false;
-  Minimize(count, [&](size_t candidates, const std::function<Remaining(size_t)>& make) -> std::optional<size_t> {
-    for (size_t i = 0; i < candidates; ++i) {
-      is_late = Interrupted() || std::chrono::steady_clock::now() > deadline;
-      if (is_late) break;
-      const Remaining real = make(i);
-      progress.Show(Concat("Finding the needed files and variables: trying ", real.size(), " of ", count));
-      if (!real.empty() && reproduces(real)) return i;
-    }
-    return std::nullopt;
-  });
+  Minimize(enough.size(),
+           [&](size_t candidates, const std::function<Remaining(size_t)>& make) -> std::optional<size_t> {
+             for (size_t i = 0; i < candidates; ++i) {
+               is_late = Interrupted() || std::chrono::steady_clock::now() > deadline;
+               if (is_late) break;
+               Remaining real = make(i);
+               for (size_t& input : real) input = enough[input];
+               progress.Show(Concat("Finding the needed files and variables: trying ", real.size(), " of ", count));
+               if (!real.empty() && reproduces(real)) return i;
+             }
+             return std::nullopt;
+           });
   if (!is_late) return *std::move(best);
   return absl::DeadlineExceededError(Concat("The run reads ", count, " files and variables that are not known to be ",
                                             "shareable, and ", budget.count(),

@@ -22,12 +22,14 @@ struct NeededInputs {
   StoredRun run;  // with blanks for all other inputs
 };
 
+inline constexpr std::chrono::seconds kInputSearchBudget = std::chrono::minutes(10);
+
 // A replay must fail like `recorded`. If `recorded` has no failure, the replay must have its digest. Takes one replay
 // if no input is needed. The error is "aborted" if the run differs even with all inputs, and "deadline exceeded" if the
-// search runs out of time.
+// search runs out of time. The inputs in `likely` are tried before the others.
 absl::StatusOr<NeededInputs> FindNeededInputs(size_t count, const RunSummary& recorded, ReplayWithInputs replay,
-                                              const Console& console,
-                                              std::chrono::seconds budget = std::chrono::minutes(10));
+                                              const Console& console, std::chrono::seconds budget = kInputSearchBudget,
+                                              const std::vector<size_t>& likely = {});
 
 // The variables whose element of `is_real` is false. `is_real` may have more elements.
 std::vector<PrivateVariable> BlankOnes(const std::vector<PrivateVariable>& variables, const std::vector<bool>& is_real);

@@ -63,6 +63,16 @@ std::set<std::string> UnusedVariablesOf(const RunConfig& config, const RunSummar
   return found.ok() ? absent(found->is_needed) : std::set<std::string>();
 }
 
+// Servers get only the variables that the test names, but a workload program inherits the whole shell.
+std::vector<size_t> VariablesOfServers(const std::vector<PrivateVariable>& variables, const RunConfig& config) {
+  std::vector<size_t> found;
+  for (size_t i = 0; i < variables.size(); ++i) {
+    if (std::ranges::count(config.program.env, std::pair(variables[i].name, variables[i].value)) > 0)
+      found.push_back(i);
+  }
+  return found;
+}
+
 // A pack does not store these files, but a program's output may depend on them.
 bool IsHarmless(const std::string& path, const PackedFile& file) {
   // The C library and OpenSSL read these settings for almost any program.
@@ -113,9 +123,11 @@ absl::StatusOr<std::vector<std::string>> MakeShareable(SeedFile* seed, const Con
     return RunUnstored(WithBlanks(config, BlankOnes(variables, is_real), BlankForm::kPlain),
                        is_all_blank ? &files : nullptr);
   };
-  const absl::StatusOr<NeededInputs> found = runnable.ok() && !config.allow_network
-                                                 ? FindNeededInputs(variables.size(), record.result, replay, console)
-                                                 : absl::AbortedError("");
+  const absl::StatusOr<NeededInputs> found =
+      runnable.ok() && !config.allow_network
+          ? FindNeededInputs(variables.size(), record.result, replay, console, kInputSearchBudget,
+                             VariablesOfServers(variables, config))
+          : absl::AbortedError("");
   if (absl::IsDeadlineExceeded(found.status())) return found.status();
   // If the run cannot be repeated here, no variable is proven to be needed, and none to be unused.
   const std::vector<bool> is_needed = found.ok() ? found->is_needed : std::vector<bool>(variables.size());

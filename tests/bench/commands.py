@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
-"""The CPU time of the commands that users type, for several builds in turn. A figure is the median of all rounds.
+"""The CPU time of the commands that users type, for several builds in turn. A figure is the median of all rounds,
+and each round has other seeds.
 
-The README's sample has all rows. The shop needs the programs that its README lists, and has no history to bisect. The
-Go node and etcd are correct here, so they have only passing seeds. Each command has one job.
+Only the README's sample has a history to bisect. The shop needs the programs that its README lists. The Go node and etcd
+are correct here, so they have only passing seeds. Each command has one job.
 """
 
 from __future__ import annotations
 
 import argparse
+import itertools
 import os
+import re
 import shutil
 import statistics
 import subprocess
@@ -17,10 +20,9 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from known_bugs import ROOT, adapter, cpu_seconds
+from known_bugs import ROOT, cpu_seconds
 
 Rows = Iterator[tuple[str, float]]
-PASSING = "--seeds 1-24 --doublecheck-ratio 0"
 
 
 def cpu_so_far(pid: int) -> float:
@@ -44,36 +46,65 @@ def measure(gyre: Path, folder: Path, words: str, status: int, env: dict[str, st
     return report, cpu_seconds() - before
 
 
-def failing_sweep(gyre: Path, folder: Path, env: dict[str, str] | None = None) -> Rows:
-    return zip(("failing sweep, until its report", "failing sweep"), measure(gyre, folder, "sweep", 1, env))
+def passing_seeds(gyre: Path, folder: Path, first: int, test: str = "default", env: dict[str, str] | None = None) -> Rows:
+    words = f"sweep {test} --seeds {first}-{first + 23} --doublecheck-ratio 0 --time-budget 3600"
+    yield "24 passing seeds", measure(gyre, folder, words, 0, env)[1]
 
 
-def sample(gyre: Path, folder: Path) -> Rows:
+def failing_sweep(gyre: Path, folder: Path, first: int, env: dict[str, str] | None = None) -> Rows:
+    times = measure(gyre, folder, f"sweep --seeds {first}-{first + 99}", 1, env)
+    return zip(("failing sweep, until its report", "failing sweep"), times)
+
+
+def bisection(gyre: Path, folder: Path) -> float:
+    """A build without --commits needs git to drive it, and gyre.toml in each commit's checkout."""
+    if "--commits" in subprocess.check_output([gyre, "help", "bisect"], text=True):
+        return measure(gyre, folder, "bisect seeds/*.json --commits", 0)[1]
+    before = cpu_seconds()
+    script = ('git reset HEAD~1 && git bisect start HEAD v1 && '
+              'git bisect run "$0" replay --bisect --jobs 1 seeds/*.json && git bisect reset')
+    subprocess.run(["sh", "-c", script, gyre], cwd=folder, check=True, capture_output=True)
+    return cpu_seconds() - before
+
+
+def sample(gyre: Path, folder: Path, first: int) -> Rows:
     subprocess.run([ROOT / "docs/sample/create", folder], check=True)
-    yield from failing_sweep(gyre, folder)
-    yield "bisection", measure(gyre, folder, "bisect seeds/*.json --commits", 0)[1]
+    yield from failing_sweep(gyre, folder, first)
+    yield "bisection", bisection(gyre, folder)
     subprocess.run(["git", "checkout", "-q", "v1", "--", "broadcast.py"], cwd=folder, check=True)
     yield "replay of the fix", measure(gyre, folder, "replay seeds", 0)[1]
-    yield "24 passing seeds", measure(gyre, folder, f"sweep default {PASSING}", 0)[1]
+    yield from passing_seeds(gyre, folder, first)
 
 
-def shop(gyre: Path, folder: Path) -> Rows:
+def workload(gyre: Path, folder: Path, first: int) -> Rows:
+    subprocess.run([gyre, "new", "python", "workload"], cwd=folder, check=True, stdout=subprocess.DEVNULL)
+    yield from failing_sweep(gyre, folder, first)
+    server = folder / "workload/seatd.py"
+    server.write_text(re.sub(r"  # The bug.*", "\n            save()", server.read_text()))
+    yield "replay of the fix", measure(gyre, folder, "replay seeds", 0)[1]
+    yield from passing_seeds(gyre, folder, first)
+
+
+def shop(gyre: Path, folder: Path, first: int) -> Rows:
     shutil.copytree(ROOT / "workloads/examples/shop", folder, dirs_exist_ok=True)
-    yield from failing_sweep(gyre, folder, {"BUG": "lost-update"})
+    yield from failing_sweep(gyre, folder, first, {"BUG": "lost-update"})
     yield "replay of the fix", measure(gyre, folder, "replay seeds", 0, {"BUG": "none"})[1]
-    yield "24 passing seeds", measure(gyre, folder, f"sweep default {PASSING}", 0, {"BUG": "none"})[1]
+    yield from passing_seeds(gyre, folder, first, env={"BUG": "none"})
 
 
-def go_node(gyre: Path, folder: Path) -> Rows:
-    node = ROOT / "build/tests/nodes/go-broadcast"
-    yield "24 passing seeds", measure(gyre, folder, f"sweep -w broadcast --bin {node} --time-limit 5 {PASSING}", 0)[1]
+def go_node(gyre: Path, folder: Path, first: int) -> Rows:
+    shutil.copy(ROOT / "build/tests/nodes/go-broadcast", folder)
+    yield from passing_seeds(gyre, folder, first, "-w broadcast --bin ./go-broadcast --time-limit 5")
 
 
-def etcd(gyre: Path, folder: Path) -> Rows:
-    yield "24 passing seeds", measure(gyre, folder, f"sweep {adapter('lin-kv', 'etcd.py')} --node-count 3 --time-limit 5 {PASSING}", 0)[1]
+def etcd(gyre: Path, folder: Path, first: int) -> Rows:
+    for name in ("adapter.py", "etcd.py"):
+        shutil.copy(ROOT / "workloads/adapters" / name, folder)
+    yield from passing_seeds(gyre, folder, first, "-w lin-kv --bin ./etcd.py --node-count 3 --time-limit 5 --rate 50")
 
 
-PROJECTS: dict[str, Callable[[Path, Path], Rows]] = {"sample": sample, "shop": shop, "go": go_node, "etcd": etcd}
+PROJECTS: dict[str, Callable[[Path, Path, int], Rows]] = {
+    "sample": sample, "workload": workload, "shop": shop, "go": go_node, "etcd": etcd}
 
 
 def main() -> None:
@@ -84,14 +115,14 @@ def main() -> None:
     options = parser.parse_args()
     for name in options.projects:
         times: dict[str, dict[Path, list[float]]] = defaultdict(lambda: defaultdict(list))
-        for gyre in options.builds * options.rounds:
+        for first, gyre in itertools.product(range(1, 100 * options.rounds, 100), options.builds):
             # Nodes cannot see /tmp.
             with tempfile.TemporaryDirectory(dir="/var/tmp") as folder:
                 os.chmod(folder, 0o755)
-                for row, seconds in PROJECTS[name](gyre, Path(folder)):
+                for row, seconds in PROJECTS[name](gyre, Path(folder), first):
                     times[row][gyre].append(seconds)
         for row, builds in times.items():
-            print(f"{name:8}{row:33}", *(f"{statistics.median(each):7.1f} s" for each in builds.values()), flush=True)
+            print(f"{name:10}{row:33}", *(f"{statistics.median(each):7.1f} s" for each in builds.values()), flush=True)
 
 
 if __name__ == "__main__":

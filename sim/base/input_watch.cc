@@ -246,9 +246,9 @@ std::optional<std::map<std::string, uint8_t>> FirstListingOf(const std::string& 
   return listing;
 }
 
-std::string FirstResultFor(const std::string& directory, absl::FunctionRef<std::string()> compute) {
-  if (!IsWatched(directory)) return compute();
-  const std::string key = Concat("result ", directory);
+std::string FirstResultFor(const std::string& path, absl::FunctionRef<std::string()> compute) {
+  if (!IsWatched(path)) return compute();
+  const std::string key = Concat("result ", path);
   if (const std::optional<std::string_view> first = input_watch->others.Find(key)) return std::string(*first);
   return std::string(input_watch->others.Insert(key, compute()));
 }

@@ -65,8 +65,8 @@ std::string ChangedInput();
 // The names and types (DT_REG, ...) that the directory had at the first call. Returns nullopt if it is unchanged.
 std::optional<std::map<std::string, uint8_t>> FirstListingOf(const std::string& directory);
 
-// The result of the first call for that directory. Each directory can have one such result.
-std::string FirstResultFor(const std::string& directory, absl::FunctionRef<std::string()> compute);
+// The result of the first call for that path. Each directory or file can have one such result.
+std::string FirstResultFor(const std::string& path, absl::FunctionRef<std::string()> compute);
 
 struct FileOutline {
   int64_t mode = 0;

@@ -19,6 +19,9 @@ import shop
 print("answer", shop.ANSWER, "compiled", *compiled, flush=True)
 shop.fail()
 """
+HOOK = """from importlib.machinery import SourceFileLoader
+SourceFileLoader.source_to_code = lambda self, data, path, *rest: compile(data.replace(b"41", b"7"), path, "exec")
+"""
 
 
 class PythonCache(runs.RunsTestCase):
@@ -77,9 +80,14 @@ class PythonCache(runs.RunsTestCase):
             self.assertNotIn("compiled shop.py", output)
 
     def test_the_node_reports_its_own_warnings_and_errors(self):
-        for source, text in ("1 is 1", "SyntaxWarning"), ("(", "SyntaxError"):
+        for source, text in ("1 is 1", "SyntaxWarning"), ("'\\d'", "invalid escape sequence"), ("(", "SyntaxError"):
             self.write("shop.py", MODULE.format(source))
-            self.assertIn(text, self.start()[1])
+            self.assertIn(text, self.start("-Wall")[1])
+
+    def test_an_import_hook_still_rewrites_sources(self):
+        self.write("hook.py", HOOK)
+        self.write("main.py", "import hook\n" + MAIN)
+        self.assertIn("answer 7", self.start()[1])
 
 
 if __name__ == "__main__":

@@ -18,6 +18,8 @@
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
+#include "sim/base/input_watch.h"
+#include "sim/base/project.h"
 #include "sim/base/user_cache.h"
 #include "sim/host/clock/step_clock.h"
 #include "sim/host/clock/virtual_clock.h"
@@ -33,7 +35,8 @@ constexpr time_t kSecondsInCache = time_t{30} * 24 * 3600;
 // The result has a checked hash (PEP 552), so the node still reads the source, and Python sets the file name on import.
 // Before 3.11, equal sources can give different bytes. A pack lacks the modules that only the compiler imports.
 constexpr char kCompiler[] = R"(
-import _frozen_importlib_external, _imp, marshal, sys
+import _frozen_importlib_external, _imp, _warnings, marshal, sys
+_warnings.filters.clear()
 source, magic, modules = sys.stdin.buffer.read(), _frozen_importlib_external.MAGIC_NUMBER, len(sys.modules)
 code = compile(source, "module", "exec", dont_inherit=True, optimize=int(sys.argv[2]))
 if sys.implementation.cache_tag == sys.argv[1] and sys.version_info >= (3, 11) and len(sys.modules) == modules:
@@ -65,6 +68,20 @@ std::string InterpreterOf(const NodeState& node, const Process& process) {
   const std::string name = program.filename();
   const bool is_python = name.starts_with("python") && name.find_first_not_of("0123456789.t", 6) == std::string::npos;
   return is_python ? node.MachinePathOf(program) : "";
+}
+
+// An import hook that rewrites sources overrides or replaces this method of Python's loader. Bytecode would bypass it.
+bool NamesHookMethod(const std::string& file) {
+  return ReadFile(file).value_or("").find("source_to_code") != std::string::npos;
+}
+
+bool MayRewriteSources(NodeState& node, const Process& process) {
+  for (; !node.unchecked_modules.empty(); node.unchecked_modules.pop_back()) {
+    const std::string& file = node.unchecked_modules.back();
+    const bool is_standard = Project().IsInstalledModule(file + ".py") && PackageDirectoryOf(file).empty();
+    if (!is_standard && !FirstResultFor(file, [&] { return NamesHookMethod(file) ? "hook" : ""; }).empty()) return true;
+  }
+  return NamesHookMethod(Concat("/proc/", process.pid, "/cmdline"));
 }
 
 std::string PathOf(const ScopedFd& file) { return Concat("/proc/self/fd/", file.get()); }
@@ -122,7 +139,7 @@ absl::StatusOr<std::string> CompileOnce(const std::string& interpreter, const Ca
 
 }  // namespace
 
-absl::StatusOr<std::string> CompiledModuleAt(const NodeState& node, const Process& process, const std::string& path) {
+absl::StatusOr<std::string> CompiledModuleAt(NodeState& node, const Process& process, const std::string& path) {
   // The interpreter of an image does not run outside its container.
   if (!path.ends_with(".pyc") || node.spec->container.has_value()) return "";
   const std::optional<CachedModule> module = CachedModuleOf(path);
@@ -130,8 +147,9 @@ absl::StatusOr<std::string> CompiledModuleAt(const NodeState& node, const Proces
   const OpenedPath source = FollowPath(node, process, module->source, true);
   if (!source.file.valid() || !S_ISREG(source.status.st_mode) || source.status.st_size < kMinSourceBytes) return "";
   const std::string interpreter = InterpreterOf(node, process);
-  const absl::StatusOr<std::string> text = interpreter.empty() ? "" : ReadFile(PathOf(source.file));
-  return text.value_or("").empty() ? "" : CompileOnce(interpreter, *module, *text);
+  if (interpreter.empty() || MayRewriteSources(node, process)) return "";
+  const absl::StatusOr<std::string> text = ReadFile(PathOf(source.file));
+  return text.ok() ? CompileOnce(interpreter, *module, *text) : "";
 }
 
 }  // namespace gyre

@@ -12,6 +12,6 @@ namespace gyre {
 
 // The content for `path`, a missing file that the process is opening to read. Empty unless the process is Python, and
 // the path is the bytecode cache of a source that exists. An error means that the compiler did not finish.
-absl::StatusOr<std::string> CompiledModuleAt(const NodeState& node, const Process& process, const std::string& path);
+absl::StatusOr<std::string> CompiledModuleAt(NodeState& node, const Process& process, const std::string& path);
 
 }  // namespace gyre

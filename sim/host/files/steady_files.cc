@@ -82,6 +82,7 @@ void NoteOpened(NodeState& node, const std::string& path) {
   if (file.empty() || node.opened.contains(file) || stat(file.c_str(), &status) != 0 || !S_ISREG(status.st_mode))
     return;
   node.opened.insert(file);
+  if (file.ends_with(".py") || file.ends_with(".pyc")) node.unchecked_modules.push_back(file);
   // Without private mounts, the node itself can change the machine's files.
   if (!node.private_files) return;
   if (IsInCache(node, file) || IsIndex(file)) return NoteMinorInput(file);

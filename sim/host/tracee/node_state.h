@@ -444,6 +444,7 @@ struct NodeReports {
   std::optional<NodeDeath> death;
   std::optional<std::string> stuck;
   std::set<std::string> opened;  // for the manifest: absolute paths on the machine; a listed directory ends with "/"
+  std::vector<std::string> unchecked_modules;  // its Python files, until they are found to have no import hook
 };
 
 struct NodeParts : NodeIdentity, NodeFiles, NodeThreads, NodeTimers, NodeSockets, NodeStreams, NodeReports {};

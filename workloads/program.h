@@ -48,6 +48,8 @@ struct WorkloadDescription {
   std::vector<std::string> files = {};  // the modules of a script, as far as its library knows them
   bool has_old_library = false;         // from before check_events
 
+  // `generate` and `step` must keep no state, but these checks may.
+  bool has_own_check() const { return checks || checks_final || checks_events; }
   bool checks_history() const { return has_model || checks || checks_final || !checker.empty() || serial.has_value(); }
 };
 

@@ -101,7 +101,8 @@ absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
   }
   const auto check = [&](const History& part) -> absl::StatusOr<Verdict> {
     // A check may have kept state from its first call.
-    const bool is_stale = &part != &simulation->history && !program_->description().has_model;
+    const WorkloadDescription& description = program_->description();
+    const bool is_stale = &part != &simulation->history && description.has_own_check() && !description.has_model;
     if (absl::Status status = is_stale ? program_->Restart() : absl::OkStatus(); !status.ok()) return status;
     return CheckWithProgram(*program_, part, CheckOptionsOf(config_));
   };

@@ -78,11 +78,10 @@ std::unique_ptr<WorkloadProgram> StartCache::TakeProgram(const RunConfig& config
   return program;
 }
 
-// `generate` and `step` must keep no state, but a check may. So a program with a check serves only one run.
+// A program with its own check serves only one run. No other program is restarted, which would end the shared process.
 void StartCache::KeepProgram(std::unique_ptr<WorkloadProgram> program) {
   if (program == nullptr) return;
-  const WorkloadDescription& description = program->description();
-  shares_programs_ = !description.checks && !description.checks_final && !description.checks_events;
+  shares_programs_ = !program->description().has_own_check();
   if (shares_programs_) idle_programs_.push_back(std::move(program));
 }
 

@@ -196,10 +196,11 @@ exit 1
     def test_a_search_without_time_for_a_second_run_makes_none(self):
         self.gyre("test", "-w", "unique-ids", "--bin", os.path.join(runs.HERE, "../nodes/python/unique-ids-wrong.py"), "--seed", "1",
                   "--node-count", "2", "--time-limit", "2", "--env", "PATH=/usr/bin:/bin", status=1)
-        given = os.path.realpath(self.path("store/latest"))
-        done = self.gyre("shrink", "--time-budget", "0.001", "--json", status=1)
-        self.assertTrue(os.path.samefile(self.path(done.json()["store"]), given))
+        done = self.gyre("shrink", "store/latest", "--time-budget", "0.001", "--store", "other", "--json", status=1)
         self.assertFalse(done.json()["finished"])
+        # The file has the run's wall time, which a second run would change.
+        self.assertEqual(self.read("other/latest/run.json"), self.read("store/latest/run.json"))
+        self.gyre("replay", done.json()["store"], "--strict", status=1)
 
     def test_kept_operations_stay_at_their_nodes(self):
         """The clients are saturated, so they would take other operations after a removal."""

@@ -16,8 +16,8 @@
 namespace gyre {
 namespace {
 
-// A stored run also writes its files, and the run that explains pauses makes single steps.
-constexpr double kCostOfClosingRuns = 3;
+// In plain runs: one stores the result, and slower ones explain its pauses and record its stacks.
+constexpr double kCostOfClosingRuns = 5;
 constexpr Trials::Clock::duration kProgressInterval = std::chrono::seconds(1);
 
 // Equal for runs that differ only in the order or the recorded times of their overrides.

@@ -1,10 +1,14 @@
 #include "tools/workflow/shrink.h"
 
 #include <chrono>
+#include <filesystem>
 #include <optional>
+#include <system_error>
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/owned_directory.h"
+#include "sim/base/project.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
@@ -22,6 +26,8 @@
 namespace gyre {
 namespace {
 
+constexpr char kSmallerFile[] = "smaller.json";
+
 // For the page of the larger run. That run may be in a read-only store, and works without the pointer.
 void PointToSmaller(const std::string& larger, const ShrunkRun& smaller) {
   const std::string& path = smaller.directory;
@@ -29,7 +35,21 @@ void PointToSmaller(const std::string& larger, const ShrunkRun& smaller) {
   const Json pointer =
       Json::ObjectOf({{"id", id}, {"operations", smaller.after.operations}, {"faults", smaller.after.faults}});
   if (larger.empty() || !Exists(Concat(larger, "/../../", id))) return;
-  WriteFileAtomically(Concat(larger, "/smaller.json"), pointer.Dump()).IgnoreError();
+  WriteFileAtomically(Concat(larger, "/", kSmallerFile), pointer.Dump()).IgnoreError();
+}
+
+// The copy becomes the store's latest run. Empty if `recorded` is not a stored run, or if the copy fails.
+std::string CopyOfRun(const Recorded& recorded, const std::string& store) {
+  if (recorded.store.empty() || !recorded.record.config.pack.empty()) return "";
+  absl::StatusOr<StoreEntry> entry = StoreEntry::Create(store, recorded.record.config.workload);
+  if (!entry.ok()) return "";
+  std::error_code error;
+  using enum std::filesystem::copy_options;
+  std::filesystem::copy(RealPathOf(recorded.store), entry->path(), recursive | copy_symlinks | skip_existing, error);
+  RemoveTree(Concat(entry->path(), "/", kSmallerFile));
+  const absl::StatusOr<std::string> path =
+      error ? absl::UnavailableError("") : entry->Commit(recorded.record.config.seed);
+  return path.ok() && PointLatest(store, *path).ok() ? *path : "";
 }
 
 // Runs the smallest run once more. The error is "out of range" if a snapshot misled the search.
@@ -95,10 +115,10 @@ absl::StatusOr<ShrunkRun> ShrinkStored(const std::string& place, const Recorded&
                       .passes = shrinker.tallies(),
                       .thresholds = shrinker.thresholds};
   request.on_shrunk(shrunk);
-  // If the first run has used up the time, a second one would only store it again.
-  if (!shrinker.has_changed() && !shrunk.is_finished &&
-      shrinker.trial().summary.digest == recorded.record.result.digest && !recorded.store.empty()) {
-    shrunk.directory = recorded.store;
+  // If the first run has used up the time, a second one would only write the same files.
+  const bool is_given = !shrinker.has_changed() && shrinker.trial().summary.digest == recorded.record.result.digest;
+  if (is_given && !shrunk.is_finished) shrunk.directory = CopyOfRun(recorded, request.store);
+  if (!shrunk.directory.empty()) {
     request.on_stored(shrunk);
     return shrunk;
   }

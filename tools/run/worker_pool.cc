@@ -70,7 +70,7 @@ int PeekStatus(pid_t pid) {
 }  // namespace
 
 double CpuShareOfWorkers() {
-  constexpr double kMinSeconds = 2;
+  constexpr double kMinSeconds = 0.5;
   return core_time_of_workers < kMinSeconds ? 1 : cpu_of_workers / core_time_of_workers;
 }
 
@@ -164,6 +164,10 @@ absl::Status WorkerPool::Fork(uint64_t job, const std::function<void(int pipe, i
 
 bool WorkerPool::WaitOne(Ended* ended, std::optional<std::chrono::milliseconds> timeout) {
   CHECK(!idle());
+  for (Child& child : running_) {
+    pollfd unread = {child.pipe, POLLIN, 0};
+    child.has_waited = child.has_waited || (!child.is_batch && poll(&unread, 1, 0) > 0);
+  }
   while (!TakeFromBatch(ended)) {
     std::vector<pollfd> polled;
     for (const Child& child : running_) polled.push_back({child.pipe, POLLIN, 0});
@@ -195,8 +199,8 @@ bool WorkerPool::WaitOne(Ended* ended, std::optional<std::chrono::milliseconds> 
       // With more jobs than cores, the workers keep each other waiting.
       const double cores = std::min(1.0, static_cast<double>(AllowedCores().size()) / static_cast<double>(size_));
       const std::chrono::duration<double> lifetime = std::chrono::steady_clock::now() - child.begun;
-      core_time_of_workers += cores * lifetime.count();
-      cpu_of_workers += ended->cpu_seconds;
+      core_time_of_workers += child.has_waited ? 0 : cores * lifetime.count();
+      cpu_of_workers += child.has_waited ? 0 : ended->cpu_seconds;
       running_.erase(running_.begin() + static_cast<std::ptrdiff_t>(i));
       return !is_batch;
     }

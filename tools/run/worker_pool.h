@@ -79,6 +79,7 @@ class WorkerPool {
     bool is_batch = false;
     std::vector<uint64_t> unreported = {};  // jobs of a batch
     std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
+    bool has_waited = false;  // for this process to read its result, so its lifetime says nothing about the machine
   };
   absl::Status Fork(uint64_t job, const std::function<void(int pipe, int core)>& run);
   bool TakeFromBatch(Ended* ended);

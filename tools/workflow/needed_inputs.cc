@@ -74,18 +74,18 @@ absl::StatusOr<NeededInputs> FindNeededInputs(size_t count, const RunSummary& re
 
   StatusLine progress(console);
   bool is_late = false;
-  Minimize(enough.size(),
-           [&](size_t candidates, const std::function<Remaining(size_t)>& make) -> std::optional<size_t> {
-             for (size_t i = 0; i < candidates; ++i) {
-               is_late = Interrupted() || std::chrono::steady_clock::now() > deadline;
-               if (is_late) break;
-               Remaining real = make(i);
-               for (size_t& input : real) input = enough[input];
-               progress.Show(Concat("Finding the needed files and variables: trying ", real.size(), " of ", count));
-               if (!real.empty() && reproduces(real)) return i;
-             }
-             return std::nullopt;
-           });
+  Minimize(
+      enough.size(), [&](size_t candidates, const std::function<Remaining(size_t)>& make) -> std::optional<size_t> {
+        for (size_t i = 0; i < candidates; ++i) {
+          is_late = Interrupted() || std::chrono::steady_clock::now() > deadline;
+          if (is_late) break;
+          Remaining real = make(i);
+          for (size_t& input : real) input = enough[input];
+          progress.ShowOrLog(Concat("Finding the needed files and variables: trying ", real.size(), " of ", count));
+          if (!real.empty() && reproduces(real)) return i;
+        }
+        return std::nullopt;
+      });
   if (!is_late) return *std::move(best);
   return absl::DeadlineExceededError(Concat("The run reads ", count, " files and variables that are not known to be ",
                                             "shareable, and ", budget.count(),

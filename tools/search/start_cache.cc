@@ -6,10 +6,12 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "sim/net/decisions.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/saved_start.h"
 #include "tools/run/start_crash.h"
 #include "tools/run/workload_program.h"
+#include "tools/search/changes.h"
 
 namespace gyre {
 namespace {

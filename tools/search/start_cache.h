@@ -33,7 +33,7 @@ class StartCache {
   void Add(std::unique_ptr<SavedStart> start);
   // Returns nullptr if there is none.
   std::unique_ptr<SavedStart> Remove(const RunConfig& config);
-  // Whether it is worth trying to save the run's start. True only once for each start seed.
+  // Each start seed gets one attempt at a snapshot. Returns whether the caller may make it.
   bool ClaimSave(const RunConfig& config) { return can_save_ && claimed_.insert(StartSeedOf(config)).second; }
   void StopSaving() { can_save_ = false; }
 

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -19,6 +18,7 @@
 #include "sim/base/file.h"
 #include "sim/base/owned_directory.h"
 #include "sim/base/project.h"
+#include "sim/host/arch/call_numbers.h"
 #include "sim/host/disk/disk.h"
 #include "sim/host/files/file_status.h"
 #include "sim/host/files/files_in_use.h"

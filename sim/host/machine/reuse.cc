@@ -5,6 +5,7 @@
 
 #include <climits>
 
+#include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/stat.h"
 #include "sim/host/files/files_in_use.h"
 #include "sim/host/files/private_files.h"

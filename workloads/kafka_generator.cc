@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/numbers.h"
+
 namespace gyre {
 namespace {
 
@@ -83,6 +85,15 @@ class OperationsGenerator : public Generator {
     if (emit.f == kAssign) return;
     next_.reset();
     ++made_;
+  }
+
+  void OnScripted(const GeneratorContext&, const Emit& emit) override {
+    if (emit.f != kSend) return;
+    next_.reset();
+    for (const Json& step : emit.value.AsArray()) {
+      const Json& name = step.AsArray()[1];
+      if (uint32_t key = 0; name.is_string() && absl::SimpleAtoi(name.AsString(), &key)) pool_.RetireKeysUpTo(key);
+    }
   }
 
   void Update(const GeneratorContext&, const Op& op, int32_t) override {

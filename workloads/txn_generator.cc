@@ -49,6 +49,13 @@ class TxnGenerator : public Generator {
     ++index_;
   }
 
+  void OnScripted(const GeneratorContext&, const Emit& emit) override {
+    made_.reset();
+    for (const Json& step : emit.value.AsArray()) {
+      if (const Json& key = step.AsArray()[1]; key.is_int() && key.AsInt() >= 0) pool_.RetireKeysUpTo(key.AsUint());
+    }
+  }
+
   void Update(const GeneratorContext&, const Op& op, int32_t) override {
     if (written_ == nullptr || op.type != OpType::kInvoke) return;
     for (const Json& step : op.value.AsArray()) {
@@ -119,6 +126,13 @@ std::vector<MicroOp> TxnPool::Next(Draw& draw) {
     txn[i++] = {writes, slot.key, writes ? slot.next_value++ : 0};
   }
   return txn;
+}
+
+void TxnPool::RetireKeysUpTo(uint64_t key) {
+  next_key_ = std::max(next_key_, key + 1);
+  for (Slot& slot : slots_) {
+    if (slot.key <= key) slot = {next_key_++, 1};
+  }
 }
 
 GeneratorPtr Transactions(std::string path, const TxnLoad& options, const char* write,

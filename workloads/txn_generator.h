@@ -52,6 +52,8 @@ class TxnPool {
   explicit TxnPool(const TxnLoad& options);
   // The next transaction: 1 to max_length micro-operations, as likely to read as to write.
   std::vector<MicroOp> Next(Draw& draw);
+  // Later transactions use only greater keys.
+  void RetireKeysUpTo(uint64_t key);
 
  private:
   struct Slot {

@@ -55,6 +55,7 @@ class UniqueWritesGenerator : public Generator {
   }
 
   void OnScripted(const GeneratorContext&, const Emit& emit) override {
+    index_ = std::max(index_, emit.index);
     index_of_[emit.thread] = index_++;
     following_.clear();
   }

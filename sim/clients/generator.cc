@@ -31,7 +31,7 @@ class RepeatGenerator : public Generator {
       : path_(std::move(path)), maker_(std::move(maker)), limit_(limit), final_(final) {}
 
   Generated Next(const GeneratorContext& context) override {
-    if (index_ == limit_) return Exhausted{};
+    if (index_ >= limit_) return Exhausted{};
     if (context.free_threads.empty()) return Pending{};
     Draw draw = DrawFor(context, "operation", path_, index_);
     auto [f, value] = maker_(index_, context, draw);
@@ -39,6 +39,8 @@ class RepeatGenerator : public Generator {
   }
 
   void Taken(const GeneratorContext&, const Emit&) override { ++index_; }
+
+  void OnScripted(const GeneratorContext&, const Emit& emit) override { index_ = std::max(index_, emit.index + 1); }
 
   GeneratorPtr Clone(std::string path) const override {
     return std::make_unique<RepeatGenerator>(std::move(path), maker_, limit_, final_);
@@ -137,6 +139,10 @@ class MixGenerator : public Generator {
     for (const GeneratorPtr& part : parts_) part->Update(context, op, thread);
   }
 
+  void OnScripted(const GeneratorContext& context, const Emit& emit) override {
+    for (const GeneratorPtr& part : parts_) part->OnScripted(context, emit);
+  }
+
   GeneratorPtr Clone(std::string path) const override {
     std::vector<GeneratorPtr> parts = CloneParts(parts_, path);
     return std::make_unique<MixGenerator>(std::move(path), std::move(parts));
@@ -204,6 +210,10 @@ class AnyGenerator : public Generator {
 
   void Update(const GeneratorContext& context, const Op& op, int32_t thread) override {
     for (const GeneratorPtr& part : parts_) part->Update(context, op, thread);
+  }
+
+  void OnScripted(const GeneratorContext& context, const Emit& emit) override {
+    for (const GeneratorPtr& part : parts_) part->OnScripted(context, emit);
   }
 
   GeneratorPtr Clone(std::string path) const override {

@@ -72,7 +72,9 @@ class Generator {
   // An invocation or a completion happened on `thread`, be it of this generator's operation or another's. For
   // those that follow what the clients saw; most need not.
   virtual void Update(const GeneratorContext& context, const Op& op, int32_t thread);
-  // A script (script.h) has taken this operation instead of the generator's next one.
+  // A script (script.h) has taken this operation instead of the generator's next one. The recovery check continues
+  // with the generator, which must not repeat the script's unique values. `emit.index` is at least the index that the
+  // operation had when it was generated.
   virtual void OnScripted(const GeneratorContext& /*context*/, const Emit& /*emit*/) {}
   // A fresh copy with another path, for each-thread.
   virtual std::unique_ptr<Generator> Clone(std::string path) const = 0;

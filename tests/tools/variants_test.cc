@@ -157,6 +157,56 @@ TEST_CASE("a built-in workload accepts its own operations as a script, and no ot
   }
 }
 
+// The parts of an operation that the workload's checker needs to be unique.
+std::vector<std::string> UniqueWritesOf(const Emit& emit) {
+  const std::string_view f = emit.f.text();
+  if (f == "broadcast" || f == "add" || f == "enqueue" || f == "cas") return {emit.value.Dump()};
+  if (f == "write" && !emit.value.AsArray()[0].is_array()) return {emit.value.Dump()};
+  std::vector<std::string> writes;
+  if (f != "txn" && f != "send" && f != "write") return writes;
+  for (const Json& step : emit.value.AsArray()) {
+    if (step.AsArray()[0] != Json("r")) writes.push_back(step.Dump());
+  }
+  return writes;
+}
+
+TEST_CASE("the recovery check does not repeat the values of a script") {
+  for (const char* name :
+       {"broadcast", "g-set", "queue", "kafka", "lin-kv", "txn-list-append", "txn-rw-register", "long-fork"}) {
+    CAPTURE(std::string(name));
+    const auto row = std::ranges::find(Workloads(), name, [](const auto& each) { return each.protocol->workload; });
+    REQUIRE(row != Workloads().end());
+    WorkloadOptions options;
+    options.nodes = {"n0", "n1"};
+    options.concurrency = 4;
+    options.own["kv-load"] = "unique";
+    const Workload recorded = row->make(options);
+    const Workload replayed = row->make(options);
+    GeneratorContext context = {77, Instant(), 4, 2, {0, 1, 2, 3}, {0, 1, 2, 3}, std::vector(4, ProcessId(0))};
+    const auto take = [&](const Workload& workload) {
+      std::rotate(context.free_threads.begin(), context.free_threads.begin() + 1, context.free_threads.end());
+      Emit emit = std::get<Emit>(workload.generator->Next(context));
+      workload.generator->Taken(context, emit);
+      return emit;
+    };
+    replayed.generator->Next(context);
+    std::set<std::string> written;
+    for (uint64_t id = 0; id < 100; ++id) {
+      Emit emit = take(recorded);
+      emit.index = id;
+      if (id % 2 == 0) continue;  // as if shrinking had removed it
+      replayed.generator->OnScripted(context, emit);
+      for (const std::string& write : UniqueWritesOf(emit)) written.insert(write);
+    }
+    const size_t scripted = written.size();
+    CHECK(scripted > 0);
+    for (int i = 0; i < 100; ++i) {
+      for (const std::string& write : UniqueWritesOf(take(replayed))) CHECK_MESSAGE(written.insert(write).second, write);
+    }
+    CHECK(written.size() > scripted);
+  }
+}
+
 // Invokes the ready operations at that time, and returns their values.
 class ScriptPlayer {
  public:

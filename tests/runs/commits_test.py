@@ -124,6 +124,16 @@ class Answers(Repository):
         self.assert_finds("edit 5")
 
     @runs.long
+    def test_a_bug_that_came_back_on_a_merged_branch(self):
+        self.commit("first", {"node.py": NODE, "limit.py": BUG, "gyre.toml": TEST})
+        self.sh("git switch -qc branch")
+        self.commit("fix", {"limit.py": CORRECT})
+        self.commit("again", {"limit.py": BUG})
+        self.sh("git switch -q main && git merge -q --no-ff -m merge branch")
+        self.save()
+        self.assert_finds("again")
+
+    @runs.long
     def test_a_bug_that_the_saved_run_misses_in_older_commits(self):
         """The saved run has one request. At first, the bug needed three."""
         node = NODE.replace("[:LONGEST]", '[:LONGEST if request["msg_id"] >= FIRST else 99]').replace("import LONGEST", "import *")

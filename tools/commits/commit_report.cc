@@ -167,6 +167,7 @@ std::string LimitsInWords(const FoundCommit& found) {
         "The run read no tracked file except its test. If it tests an installed copy of this project, give the "
         "command that installs it with --prepare.\n";
   }
+  if (is_oldest) text += "If you know a newer commit that worked, name it: --commits GOOD..\n";
   if (is_oldest && found.is_shallow) text += "This clone is shallow. `git fetch --unshallow` gets the older commits.\n";
   return text.empty() ? "" : "\n" + text;
 }
@@ -224,7 +225,9 @@ std::string ProgressLineOf(const CommitResult& result, const CommitDetails& deta
   const char* const mark = is_unsure ? "good?" : kCommitMarkNames[static_cast<size_t>(result.mark)];
   const std::string line = absl::StrFormat("%-8s%s", mark, CommitInWords(result.commit, details));
   if (result.mark == CommitMark::kSkipped) return Shortened(Concat(line, ": ", result.text), 2 * columns) + "\n";
-  return Concat(line, result.runs > 1 ? Concat(" (", result.runs, " runs)") : "", "\n");
+  const bool needed_search = result.mark == CommitMark::kBad && !result.text.empty();
+  const char* const reason = needed_search ? "; only a variant or a fresh seed fails" : "";
+  return Concat(line, result.runs > 1 ? Concat(" (", result.runs, " runs", reason, ")") : "", "\n");
 }
 
 absl::Status NotBadError(const CommitResult& result, const CommitDetails& details) {

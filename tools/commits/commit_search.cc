@@ -184,7 +184,7 @@ class CommitSearch {
 // start of a new search, or nullopt if no sample passes.
 absl::StatusOr<std::optional<CommitRange>> FindFixedPeriod(const Git& git, const std::string& newest,
                                                            const CommitTest& test, CommitRange range) {
-  const Words line = git.Lines({"rev-list", "--first-parent", newest, "--not", range.bad + "^@"});
+  const Words line = git.Lines({"rev-list", "--topo-order", newest, "--not", range.bad + "^@"});
   for (size_t i = 0; i < kSamplesOfBadHistory && !GapsIn(line, range).empty(); ++i) {
     const size_t at = std::ranges::max(GapsIn(line, range), {}, &CommitGap::size).middle();
     absl::StatusOr<CommitResult> result = test(line[at], SearchEffort::kReplay);
@@ -194,7 +194,8 @@ absl::StatusOr<std::optional<CommitRange>> FindFixedPeriod(const Git& git, const
     if (result->mark != CommitMark::kGood) continue;
     for (size_t newer = 0; newer < at; ++newer) {
       const auto known = range.results.find(line[newer]);
-      if (known != range.results.end() && known->second.mark == CommitMark::kBad) range.bad = line[newer];
+      const bool is_bad = known != range.results.end() && known->second.mark == CommitMark::kBad;
+      if (is_bad && git.IsAncestor(line[at], line[newer])) range.bad = line[newer];
     }
     return CommitRange{.bad = range.bad, .results = {{range.bad, range.results[range.bad]}, {line[at], *result}}};
   }

@@ -80,6 +80,10 @@ TEST_CASE("prose is wrapped, and data, tables and commands are not") {
                            "Again: A=1 build/gyre test -w echo", "```\none two three four\n```\n"}) {
     CHECK(WrapProse(kept, 12) == kept);
   }
+  for (const char* quoted : {"Output:\n\n    E one two three\n    \n    four five six", "      E one two three"}) {
+    CHECK(WrapProse(quoted, 12) == quoted);
+  }
+  CHECK(WrapProse("  one\n    two three four", 14) == "  one\n    two three\n    four");
   CHECK(Hanging("key  ", "one two three", 12) == "key  one two\n     three");
   CHECK(WrapProse("9 runs, 2.9 s", 12) == "9 runs,\n2.9 s");
   CHECK(WrapProse("it sent 48 kB, in 2000 steps", 12) == "it sent\n48 kB, in\n2000 steps");

@@ -103,10 +103,15 @@ std::string Hanging(std::string_view label, std::string_view text, size_t column
 
 std::string WrapProse(std::string_view text, size_t columns, bool is_terminal) {
   std::string out;
-  bool is_code = false;
-  for (const absl::string_view line : absl::StrSplit(ToAbsl(text), '\n')) {
-    if (ToStd(line).starts_with("```")) is_code = !is_code;
-    out += is_code ? std::string(line) : WrapLine(ToStd(line), columns, is_terminal);
+  bool is_fenced = false;
+  bool may_be_code = false;  // in Markdown, an indented code block begins after an empty line
+  for (const absl::string_view each : absl::StrSplit(ToAbsl(text), '\n')) {
+    const std::string_view line = ToStd(each);
+    if (line.starts_with("```")) is_fenced = !is_fenced;
+    const bool is_code = may_be_code && line.starts_with("    ");
+    may_be_code = is_code || line.empty();
+    const bool is_quoted = is_fenced || is_code || line.starts_with("      ");
+    out += is_quoted ? std::string(line) : WrapLine(line, columns, is_terminal);
     out.push_back('\n');
   }
   out.pop_back();

@@ -15,8 +15,9 @@ inline constexpr size_t kDefaultColumns = 80;
 std::string Hanging(std::string_view label, std::string_view text, size_t columns = kDefaultColumns);
 
 // Wraps each line of prose, and keeps its indentation. These lines stay as they are, because a line break would change
-// their meaning: JSON, Markdown headings and code blocks, rows of a table (two spaces in a row), and commands to copy
-// ("gyre replay ..." outside of backquotes). A terminal also gets headings, numbered lists and failing seeds wrapped.
+// their meaning: JSON, Markdown headings and code blocks, a program's output (indented by six spaces or more), rows of
+// a table (two spaces in a row), and commands to copy ("gyre replay ..." outside of backquotes). A terminal also gets
+// headings, numbered lists and failing seeds wrapped.
 std::string WrapProse(std::string_view text, size_t columns, bool is_terminal = false);
 
 }  // namespace gyre

@@ -15,9 +15,9 @@ std::string FormatCapabilities(const std::vector<Capability>& capabilities) {
                           EscapeForTerminal(each.detail));
     if (each.available) continue;
     ++missing;
-    if (!each.loss.empty()) absl::StrAppendFormat(&text, "      %-24s lost: %s\n", "", EscapeForTerminal(each.loss));
-    if (!each.remedy.empty())
-      absl::StrAppendFormat(&text, "      %-24s fix: %s\n", "", EscapeForTerminal(each.remedy));
+    const std::string indent = absl::StrFormat("      %-24s ", "");
+    if (!each.loss.empty()) text += Hanging(indent, "lost: " + EscapeForTerminal(each.loss)) + "\n";
+    if (!each.remedy.empty()) text += Hanging(indent, "fix: " + EscapeForTerminal(each.remedy)) + "\n";
   }
   if (missing > 0) {
     text +=

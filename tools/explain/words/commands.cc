@@ -6,7 +6,7 @@ namespace {
 
 constexpr AnomalyRow kCommandAnomalies[] = {
     {"command-failed", "{text command} failed: [{text failure.headline}]",
-     "\nIt exited with status {status}. The end of its output:\n{text printed}"},
+     "\nIt exited with status {status}. The end of its output:\n{output printed}"},
     {"command-failed", "{text command} [exited with status {status}]", ". The end of its output: {text printed}"},
     {"command-stopped", "no command finished: {text command} [was killed after {seconds} s]",
      ". The time limit is too short for this driver: raise --time-limit"},

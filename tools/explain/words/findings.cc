@@ -10,6 +10,7 @@
 #include "tools/base/console.h"
 #include "tools/base/time_words.h"
 #include "tools/explain/words/finding_sentences.h"
+#include "tools/explain/words/layout.h"
 #include "tools/explain/words/template.h"
 
 namespace gyre {
@@ -45,7 +46,7 @@ MarkedText SetupInWords(const Json& facts, const Wording& wording);
 
 // Formats one fact for a sentence.
 std::string ValueInWords(std::string_view name, const Json& value, const Scene& scene) {
-  if (value.is_string()) return value.AsString();
+  if (value.is_string()) return name == "stderr" ? QuotedLines(value.AsString()) : value.AsString();
   if (value.is_int() && name.ends_with("_ns")) return TimeInWords(Instant(value.AsInt()));
   if (value.is_object()) return Text(value, scene).text;
   if (!value.is_array()) return value.Dump();

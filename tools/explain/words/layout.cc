@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 
 namespace gyre {
@@ -25,6 +27,10 @@ size_t FirstLineSize(std::string_view text, size_t columns) {
 size_t WidthOf(std::string_view text) {
   const auto starts_character = [](char byte) { return (static_cast<unsigned char>(byte) & 0xc0) != 0x80; };
   return static_cast<size_t>(std::count_if(text.begin(), text.end(), starts_character));
+}
+
+std::string QuotedLines(std::string_view output) {
+  return Concat("  ", absl::StrReplaceAll(absl::StripTrailingAsciiWhitespace(ToAbsl(output)), {{"\n", "\n  "}}));
 }
 
 std::string Folded(std::string_view prefix, std::string_view text, size_t columns) {

@@ -8,6 +8,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "tools/base/time_words.h"
+#include "tools/explain/words/layout.h"
 #include "tools/explain/words/template.h"
 
 namespace gyre {
@@ -74,6 +75,7 @@ constexpr Blank kBlanks[] = {
                   std::string_view path) { return facts.Client(ProcessId(static_cast<int32_t>(facts.Number(path)))); }},
     {"gap", Gap},
     {"if", [](Facts& facts, std::string_view path) { return facts.Get(path), std::string(); }},
+    {"output", [](Facts& facts, std::string_view path) { return QuotedLines(Plain(facts, path)); }},
     {"sent", Sent},
     {"set", [](Facts& facts, std::string_view path) { return SetInWords(facts.List(path)); }},
     {"size", [](Facts& facts, std::string_view path) { return Concat(facts.List(path).size()); }},

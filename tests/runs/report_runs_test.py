@@ -57,6 +57,15 @@ def handle(body):
     save([*elements, body["element"]])
     return {}
 """
+FORGETFUL_SET = """#!/usr/bin/python3 -BS
+import json, sys
+elements = []
+for message in map(json.loads, sys.stdin):
+    request = message["body"]
+    elements += [request["element"]] if "element" in request else []
+    body = {"type": request["type"] + "_ok", "in_reply_to": request["msg_id"], "value": elements}
+    print(json.dumps({"src": "n0", "dest": message["src"], "body": body}), flush=True)
+"""
 STALE = """
 def handle(body):
     while body["type"] == "add":
@@ -199,6 +208,16 @@ class ReportRuns(runs.RunsTestCase):
         self.assertNotIn("\x1b", report.out)
         for row in r"\+ shop logs: warning", r"\+ shop -> bank GET /charge/again", r"shop.py:5 get < charge_again", r"- shop -> bank GET /thanks":
             self.assertRegex(flat(report), row)
+
+    def test_a_fault_after_the_last_operation_is_reported_and_bounds_no_window(self):
+        self.write("node.py", FORGETFUL_SET, 0o755)
+        test = "test -w g-set --bin ./node.py --node-count 1 --time-limit 2 --faults faults.jsonl --seed 1".split()
+        self.write("faults.jsonl", '{"at": "1.999s", "f": "kill", "nodes": ["n0"]}')
+        self.assertIn("kill at 1.999s", flat(self.gyre(*test, status=0)))
+        self.write("faults.jsonl", '{"at": "1s", "f": "kill", "nodes": ["n0"], "for": "1ms"}')
+        self.gyre(*test, status=1)
+        self.gyre("bisect", "--time-budget", 600, status=0)
+        self.assertIsNone(json.loads(self.read("store/latest/experiments.json"))["window"].get("before"))
 
     @runs.long
     def test_mistakes_of_beginners_are_named(self):

@@ -26,6 +26,7 @@
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/run_options.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
 #include "tools/run/thread_schedule.h"
 #include "tools/search/changes.h"
@@ -179,6 +180,14 @@ std::string WarningsOfPass(const RunConfig& config, const RunResult& result, boo
     if (!IsWarningOfPass(finding) || !kinds.insert(finding.kind).second) continue;
     out += Concat("\n", Painted(Paint::kUnknown, "Warning:", colour), " ",
                   Indented(InWords(finding, WordingOf(config))), "\n");
+  }
+  for (const Fault& fault : config.faults_by_hand) {
+    // The faults after the time limit got their note before the run.
+    if (!IsBeginning(fault) || fault.at >= config.time_limit) continue;
+    if (WasInjected(fault, result.simulation.history, result.simulation.main_start)) continue;
+    out += Concat("\n", Painted(Paint::kUnknown, "Warning:", colour), " the main phase ended before the ",
+                  NemesisOf(fault).noun, " at ", ToString(fault.at), " of --faults. Raise --time-limit.\n");
+    break;
   }
   for (const std::string& warning : WarningsOfTrials(result.simulation.coverage.trials))
     out += Concat("\n", Painted(Paint::kUnknown, "Warning:", colour), " ", warning, "\n");

@@ -182,6 +182,12 @@ std::vector<std::string> ScheduledFaultNames(const RunConfig& config) {
   return names;
 }
 
+bool WasInjected(const Fault& fault, const History& history, Instant main_start) {
+  return std::ranges::any_of(history.ops(), [&](const Op& op) {
+    return op.process == kNemesis && op.f.text() == fault.f && op.time >= main_start + fault.at;
+  });
+}
+
 std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config) {
   if (!config.awaits_episodes) return std::nullopt;
   EpisodeConfig episodes;

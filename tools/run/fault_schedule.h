@@ -41,6 +41,9 @@ std::vector<std::string> TargetsOfFault(const RunConfig& config, const std::stri
 // The kinds and nodes with which the trials of the serial checker interrupt operations.
 std::vector<std::pair<std::string, std::string>> TrialFaultsOf(const RunConfig& config);
 
+// False if the main phase ended before the fault was due. It ends with its last operation.
+bool WasInjected(const Fault& fault, const History& history, Instant main_start);
+
 // nullopt unless config.awaits_episodes.
 std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tools/run/fault_schedule.h"
 #include "tools/search/minimize.h"
 
 namespace gyre {
@@ -39,9 +40,12 @@ std::optional<WindowBounds> FindFaultWindow(const RunConfig& config, size_t faul
     const auto passes = [&](int64_t distance) -> std::optional<bool> {
       const int64_t gap = own + direction * distance;
       const Duration middle((time_of(gap).ns() + time_of(gap + 1).ns()) / 2);
-      const auto runs = trials->All(1, [&](size_t) { return WithFaultAt(config, fault, middle); });
-      has_ended |= runs.empty();
-      return has_ended ? std::nullopt : std::optional(!failure.IsIn(runs[0].trial.summary));
+      const absl::StatusOr<Trial> run = trials->Once(WithFaultAt(config, fault, middle));
+      has_ended |= !run.ok();
+      if (has_ended) return std::nullopt;
+      // A run that ends before the moved fault says nothing about that time.
+      const Fault moved = {.at = middle, .f = config.faults[fault].f};
+      return !failure.IsIn(run->summary) && WasInjected(moved, *run->history, run->main_start);
     };
     // Most windows are narrow, so the distance grows from 1.
     Boundary found = {0, 1};

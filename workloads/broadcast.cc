@@ -108,7 +108,7 @@ const RegisteredWorkload kRegistered({.protocol = &BroadcastProtocol(),
                                       .wrong_history = "0:broadcast1 0:ok 1:r 1:ok[1] 1:r 1:ok[]",
                                       .form = "broadcast read=list",
                                       .phrases = "broadcast: adds {}\n"
-                                                 "read: reads {#} elements\n"
+                                                 "read: reads {elements}\n"
                                                  "read?: reads the elements",
                                       .options = kTopologyOption.name,
                                       .own_options = {&kTopologyOption, 1},

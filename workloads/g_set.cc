@@ -61,7 +61,7 @@ const RegisteredWorkload kRegistered({.protocol = &GSetProtocol(),
                                       .wrong_history = "0:add1 0:ok 1:r 1:ok[1] 1:r 1:ok[]",
                                       .form = "add read=list",
                                       .phrases = "add: adds {}\n"
-                                                 "read: reads {#} elements\n"
+                                                 "read: reads {elements}\n"
                                                  "read?: reads the elements",
                                       .judge_options = "linearizable?",
                                       .compared = kSetFullKeys,

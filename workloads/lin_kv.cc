@@ -16,8 +16,9 @@ namespace {
 enum : size_t { kRead, kWrite, kCas };  // places in the protocol
 
 constexpr uint64_t kValues = 5;
-constexpr OwnOption kLoadOption{"kv-load", "NAME", "contended keys, or unique values on many keys", "contended",
-                                [] { return std::vector<std::string>{"contended", "unique"}; }};
+constexpr OwnOption kLoadOption{"kv-load", "NAME",
+                                "contended keys, or unique values on many keys (default: contended; a sweep varies it)",
+                                "contended", [] { return std::vector<std::string>{"contended", "unique"}; }};
 
 Json Small(Draw& draw) { return Json(draw.Below(kValues)); }
 

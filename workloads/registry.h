@@ -27,7 +27,7 @@ struct WorkloadRow {
   const char* wrong_history;
   const char* form;  // of its histories, as in Judge
   // What an operation does, for people: a line "f: phrase" for each f. {} is its value, {1.0} a part of it, {2.1|2} the
-  // first that it has of these, {#} how many parts it has, {*} all parts, each by the phrase of its own first part:
+  // first that it has of these, {elements} how many it has, {*} all parts, each by the phrase of its own first part:
   // "[append]: appends {2} to key {1}". An f without a phrase is told by its name and value.
   // An optional line "f?: phrase" is for an operation without a result, which failed or has an unknown outcome.
   const char* phrases = "";

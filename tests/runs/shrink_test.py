@@ -106,6 +106,31 @@ class Shrink(runs.RunsTestCase):
         self.assertEqual([op["type"] for op in history], ["invoke", "ok"] * 2)
         self.assertEqual([op["time"] % 100_000_000 for op in history[::2]], [0, 0])
 
+    def test_a_report_says_which_items_may_not_be_needed(self):
+        self.gyre("test", "-w", "unique-ids", "--bin", f"{runs.NODES}/python/unique-ids-wrong.py", "--seed", 1, "--node-count", 2, "--rate", 1000,
+                  "--time-limit", 0.1, status=1)
+        Message("items-not-needed").assert_not_in(self.gyre("shrink", status=1).out)
+        # This run has a delay that the shrinker has not seen.
+        delay = next(line for line in map(json.loads, reversed(self.read("store/latest/decisions.jsonl").splitlines()))
+                     if line["kind"] == "delay" and line["at"] < self.history()[-1]["time"])
+        self.write("later", json.dumps({**delay, "value": delay["value"] + 1000}))
+        self.gyre("replay", "--override", "later", "--store", "store", status=1)
+        Message("items-not-needed").assert_in(self.gyre("explain", status=0).out)
+        self.write("store/latest/shrunk", "loss")
+        Message("delays-not-tested").assert_in(self.gyre("explain", status=0).out)
+        self.write("store/latest/shrunk", "delay\nloss")
+        Message("items-not-needed").assert_not_in(self.gyre("explain", status=0).out)
+
+    def test_a_report_of_a_client_keeps_its_lines_and_counts_no_operations(self):
+        line = "E AssertionError: " + "a long line of a test runner " * 5 + "ends here"
+        client = self.write("client.sh", f"#!/bin/sh\necho '{line}' >&2\nexit 1\n", 0o755)
+        tested = self.gyre("test", "-w", "echo", "--bin", runs.built("cpp-echo"), "--client", client, "--node-count", 1, "--time-limit", 1,
+                           "--seed", 1, status=1).out
+        shrunk = self.gyre("shrink", status=1).out
+        for output in tested, self.gyre("explain", "--full", status=0).out:
+            self.assertIn(f"    {line}\n", output)
+        Message("only-client-requests").assert_in(shrunk)
+
     @runs.wide
     def test_the_result_does_not_depend_on_the_number_of_jobs(self):
         store = self.convict(*ROWS[1][:4])

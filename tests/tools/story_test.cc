@@ -35,6 +35,7 @@ TEST_CASE("operations in words") {
       {"lin-kv", "delete", "[1]", "delete [1]"},
       {"lin-kv", "write", "7", "@writes-nothing-key-nothing"},
       {"broadcast", "read", "[1,2,3]", "reads 3 elements"},
+      {"broadcast", "read", "[1]", "reads 1 element"},
       {"kafka", "send", R"([["send","8",[3,5]]])", "@sends-key"},
       {"kafka", "send", R"([["send","8",5]])", "@sends-key-2"},
       {"txn-list-append", "txn", R"([["append",3,1],["r",4,[1,2]]])", "@appends-key-reads-key"},

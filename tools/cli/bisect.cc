@@ -254,9 +254,7 @@ class BisectRun {
     if (is_cut) cause.cut_short.reset();
     cause.is_elsewhere = false;
     if (!is_given && !shrinker.has_value()) Keep(cause, *failing);
-    if (shrinker.has_value() && shrinker->has_minimal_faults) {
-      WriteFileAtomically(Concat(*failing, "/", kShrunkFile), "").IgnoreError();
-    }
+    if (shrinker.has_value()) WriteTestedItems(*failing, *shrinker).IgnoreError();
     if (IsReduced(own)) PrintItems(bisector, *failing);
     failing_run_ = *failing;
     if (!is_given) console_.Print(Concat("Failing run: ", ShellWord(*failing), "\n"));

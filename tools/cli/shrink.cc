@@ -102,9 +102,12 @@ void PrintSizes(const ShrunkRun& shrunk, const ShrinkOutput& output, const Conso
   } else if (!shrunk.is_finished) {
     console.Print(Concat(Interrupted() ? "Interrupted" : "The time budget ran out", ": this is the best so far.\n"));
   }
+  const RunSize& before = shrunk.before;
+  const std::string from =
+      before.operations > 0 ? Counted(before.operations, "operation") : Counted(before.faults, "fault");
   console.Print(ToString(shrunk.after) +
-                (output.is_step ? Concat("; shrunk from ", Counted(shrunk.before.operations, "operation"), "\n")
-                                : absl::StrFormat("\nshrunk from %s, in %s, %.1f s\n", ToString(shrunk.before),
+                (output.is_step ? Concat("; shrunk from ", from, "\n")
+                                : absl::StrFormat("\nshrunk from %s, in %s, %.1f s\n", ToString(before),
                                                   Counted(shrunk.runs, "run"), shrunk.seconds)));
 }
 

@@ -18,8 +18,11 @@
 namespace gyre {
 
 std::string ToString(const RunSize& size) {
-  std::string text = Concat(Counted(size.operations, "operation"), ", ", Counted(size.faults, "fault"), ", ",
-                            Counted(size.nodes, "node"));
+  // A run without operations still has requests, which its report shows.
+  const std::string load = size.operations > 0   ? Counted(size.operations, "operation")
+                           : size.has_own_client ? "only your client's requests"
+                                                 : "no operation before the recovery check";
+  std::string text = Concat(load, ", ", Counted(size.faults, "fault"), ", ", Counted(size.nodes, "node"));
   if (size.losses > 0) text += Concat(", ", Counted(size.losses, "message"), " lost");
   if (size.duplicates > 0) text += Concat(", ", Counted(size.duplicates, "duplicate"));
   if (size.delays > 0) text += Concat(", ", Counted(size.delays, "delay"));
@@ -34,12 +37,10 @@ std::string ToString(const ItemBounds& item) {
   const std::string range = item.has_low && item.has_high ? Concat(low, " to ", high)
                             : item.has_low                ? Concat("at least ", low)
                             : item.has_high               ? Concat("at most ", high)
-                                                          : Concat(low, " or ", high);
+                                                          : Concat("as little as ", low, " or as much as ", high);
   return Concat(ItemName(item.noun, item.at), item.after.empty() ? " lasts " : " comes ", range,
                 item.after.empty() ? "" : " after the ", EscapeForTerminal(item.after),
-                item.has_high  ? ""
-                : item.has_low ? Concat(" (tried up to ", high, ")")
-                               : " (no bound found)");
+                item.has_low && !item.has_high ? Concat(" (tried up to ", high, ")") : "");
 }
 
 std::string CertaintySentence(const TurningPoint& turn) {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "checkers/serial/trial.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
@@ -25,12 +26,15 @@
 #include "tools/run/run_files.h"
 #include "tools/search/changes.h"
 #include "tools/search/pauses.h"
+#include "tools/search/shrinker.h"
 #include "tools/trace/stacks_file.h"
 
 namespace gyre {
 namespace {
 
 constexpr size_t kMostStories = 20;
+// In a run from which `gyre shrink` could remove no more operations or faults. Each line is one of its tested_kinds.
+constexpr char kShrunkFile[] = "/shrunk";
 constexpr char kStoryFile[] = "/story.json";
 
 std::string TextIn(const Json& json, std::string_view member) {
@@ -160,7 +164,8 @@ void OrderAsAtServer(const Evidence& evidence, Story* story) {
 absl::Status AddEvidence(const std::string& directory, const std::vector<RunFinding>& findings, ToldRun* told) {
   const absl::StatusOr<Experiments> experiments = ReadExperiments(directory);
   if (!experiments.ok()) return experiments.status();
-  const bool is_shrunk = Exists(Concat(directory, "/", kShrunkFile));
+  const absl::StatusOr<std::string> tested_kinds = ReadFile(directory + kShrunkFile);
+  const bool is_shrunk = tested_kinds.ok();
   const Evidence& evidence = *told->evidence;
   for (Story& story : told->stories) {
     const bool is_first = &story == told->stories.data();
@@ -175,14 +180,17 @@ absl::Status AddEvidence(const std::string& directory, const std::vector<RunFind
     // The story of a trial omits the serial runs.
     if (has_items && !IsOfTrial(story.witness)) AddOperationItems(evidence, &story);
     AddRequests(evidence, &story);
+    std::vector<std::string_view> kinds;
     if (has_items) {
       const auto decisions = ParseOverrides(ReadFile(Concat(directory, "/", kDecisionsFile)).value_or(""));
-      if (decisions.ok()) AddDecisionItems(*decisions, evidence, &story);
+      if (decisions.ok()) kinds = AddDecisionItems(*decisions, evidence, &story);
     }
     // Stacks say more than these, and a short report keeps only the first blocks.
     const std::vector<EvidenceBlock> long_lists(story.stacks.begin() + own_blocks, story.stacks.end());
     story.stacks.resize(story.stacks.size() - long_lists.size());
     AddFaultMoments(evidence, is_shrunk && (is_first || story.kind == told->record.result.failure.anomaly), &story);
+    // `gyre bisect` has tested the items itself.
+    if (has_items && !story.cause.has_value()) NoteUntestedItems(kinds, tested_kinds, &story);
     AddLostWrites(findings, &story);
     AddFaultContext(evidence, &story);
     AddStacks(evidence, &story);
@@ -282,6 +290,11 @@ absl::Status WriteStories(const std::string& directory) {
 
 absl::Status UpdateStories(const std::string& directory) {
   return unlink(Concat(directory, kStoryFile).c_str()) == 0 ? WriteStories(directory) : absl::OkStatus();
+}
+
+absl::Status WriteTestedItems(const std::string& directory, const Shrinker& shrinker) {
+  if (!shrinker.has_minimal_faults) return absl::OkStatus();
+  return WriteFileAtomically(directory + kShrunkFile, absl::StrJoin(shrinker.tested_kinds, "\n"));
 }
 
 absl::Status WritePauses(const std::string& directory, const PauseCause& cause) {

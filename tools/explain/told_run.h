@@ -13,8 +13,7 @@
 
 namespace gyre {
 
-// An empty file in a run from which `gyre shrink` could remove no more faults.
-inline constexpr char kShrunkFile[] = "shrunk";
+class Shrinker;
 
 struct ToldRun {
   RunRecord record;
@@ -45,5 +44,7 @@ absl::Status UpdateStories(const std::string& directory);
 absl::Status WriteCause(const std::string& directory, Cause cause);
 // The same for the pauses that the run needs.
 absl::Status WritePauses(const std::string& directory, const PauseCause& cause);
+// Records which items of its best run the shrinker has tried to remove. `directory` has that run.
+absl::Status WriteTestedItems(const std::string& directory, const Shrinker& shrinker);
 
 }  // namespace gyre

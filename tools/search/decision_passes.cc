@@ -41,7 +41,7 @@ void RemoveItems(Shrinker& shrinker, std::string_view kind) {
     return WithOnly(shrinker.best(), shrinker.trial(), kind, 0, std::move(kept));
   };
   if (!items.empty() && DefaultOf(shrinker.best(), kind) == std::nullopt && shrinker.Try(keep({}))) return;
-  shrinker.Remove(items, NeedOf(std::move(weights), 1.5), keep);
+  if (shrinker.Remove(items, NeedOf(std::move(weights), 1.5), keep)) shrinker.tested_kinds.emplace(kind);
 }
 
 RunConfig WithSends(RunConfig config, std::vector<TapedSend> sends) {
@@ -50,8 +50,8 @@ RunConfig WithSends(RunConfig config, std::vector<TapedSend> sends) {
 }
 
 // Minimizes the sends with a positive `weight`, and resets the others of them. Sends just after a step matter most.
-void RemoveSends(Shrinker& shrinker, const RunConfig& base, absl::FunctionRef<double(const TapedSend&)> weight,
-                 absl::FunctionRef<void(TapedSend*)> reset) {
+void RemoveSends(Shrinker& shrinker, std::string_view kind, const RunConfig& base,
+                 absl::FunctionRef<double(const TapedSend&)> weight, absl::FunctionRef<void(TapedSend*)> reset) {
   constexpr size_t kMaxCandidates = 32;
   const std::vector<TapedSend> sends = base.candidate.tape->sends;
   const std::vector<Duration> times = TimesOf(shrinker.steps());
@@ -73,8 +73,8 @@ void RemoveSends(Shrinker& shrinker, const RunConfig& base, absl::FunctionRef<do
     }
     return WithSends(base, std::move(changed));
   };
-  if (!items.empty() && !shrinker.Try(keep({})))
-    shrinker.Remove(items, NeedOf(std::move(weights), 2), keep, kMaxCandidates);
+  if (items.empty() || shrinker.Try(keep({}))) return;
+  if (shrinker.Remove(items, NeedOf(std::move(weights), 2), keep, kMaxCandidates)) shrinker.tested_kinds.emplace(kind);
 }
 
 void ResetDelay(TapedSend* send) {
@@ -122,11 +122,11 @@ void CalmNetwork(Shrinker& shrinker) {
 
 void RemoveDecisions(Shrinker& shrinker) {
   RemoveSends(
-      shrinker, RunConfig(shrinker.best()),
+      shrinker, "duplicate", RunConfig(shrinker.best()),
       [](const TapedSend& send) { return send.copy == TapedSend::kNoCopy ? 0 : 1; },
       [](TapedSend* send) { send->copy = TapedSend::kNoCopy; });
   RemoveSends(
-      shrinker, RunConfig(shrinker.best()),
+      shrinker, "loss", RunConfig(shrinker.best()),
       [](const TapedSend& send) { return send.delay == TapedSend::kLost ? 1 : 0; },
       [](TapedSend* send) { send->delay = TapedSend::kUsual; });
   for (const char* kind : {"service", "thread", "disk", kHangUpKind}) RemoveItems(shrinker, kind);
@@ -148,7 +148,7 @@ void RemoveDelays(Shrinker& shrinker) {
     const auto difference = static_cast<double>(delay - constant);
     return delay < 0 ? 0 : 1 + difference * difference;
   };
-  RemoveSends(shrinker, WithOnly(shrinker.best(), shrinker.trial(), kDelay, constant, {}), weight, ResetDelay);
+  RemoveSends(shrinker, kDelay, WithOnly(shrinker.best(), shrinker.trial(), kDelay, constant, {}), weight, ResetDelay);
 }
 
 }  // namespace gyre

@@ -55,7 +55,8 @@ RunSize SizeOf(const RunConfig& config, const Trial& trial) {
           .pauses = PausesIn(trial).size(),
           .disk_losses = count("disk"),
           .hang_ups = count(kHangUpKind),
-          .time = config.time_limit};
+          .time = config.time_limit,
+          .has_own_client = HasNode(config, &NodeTraits::paces_itself)};
 }
 
 // Replaces the tape by overrides with the same effect, and drops the overrides of removed messages and operations.
@@ -316,18 +317,21 @@ void Shrinker::Adopt(const RunConfig& config) {
   if (trial.ok() && failure_.IsIn(trial->summary)) Accept(config, *std::move(trial));
 }
 
-void Shrinker::RemoveIndexes(std::vector<double> need, size_t limit,
+bool Shrinker::RemoveIndexes(std::vector<double> need, size_t limit,
                              absl::FunctionRef<RunConfig(const Remaining&)> keep) {
   // A few items that were needed before are tried one by one, unless they are almost certainly needed.
   for (double& each : need) each = !is_repeated_ || need.size() > kFewItems ? each : each > 0.5 ? 1 : 0.5;
+  bool is_cut_short = false;
   const auto first_failing = [&](size_t count, const std::function<Remaining(size_t)>& make) {
     const std::optional<size_t> found = Try(std::min(count, limit), [&](size_t i) { return keep(make(i)); });
+    is_cut_short |= !found.has_value() && limit < count;
     limit -= std::min(limit, found.has_value() ? *found + 1 : count);
     return found;
   };
   // Without random timing, a candidate passes only because it lacks something, so each miss is informative.
   const bool is_stable = size_.delays + size_.pauses + size_.switches == 0;
-  Minimize(std::move(need), first_failing, is_stable ? 32 : 8);
+  const Remaining left = Minimize(std::move(need), first_failing, is_stable ? 32 : 8);
+  return !is_cut_short && !stopped() && left.size() <= kFewItems;
 }
 
 }  // namespace gyre

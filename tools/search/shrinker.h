@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,7 @@ struct RunSize {
   size_t disk_losses = 0;
   size_t hang_ups = 0;
   Duration time;     // of the main phase
+  bool has_own_client = false;  // a program of the user sends requests that are not operations
 };
 
 struct PassTally {
@@ -59,6 +61,7 @@ class Shrinker {
   bool has_changed() const { return accepted_ > 1; }
 
   bool has_minimal_faults = false;    // each remaining fault was found to be needed
+  std::set<std::string> tested_kinds;  // of decisions: the removal of each remaining one was tried
   bool keeps_subject = false;  // another operation of the witness must not show the failure instead
   std::vector<Threshold> thresholds;  // of long outages and clock jumps
 
@@ -89,9 +92,10 @@ class Shrinker {
   // Accepts a run that is known to have the failure, also if time has run out.
   void Adopt(const RunConfig& config);
   // Minimizes `items`, as in Minimize, with at most `limit` candidates. `keep` makes the candidate with some of them.
+  // Returns whether it has tried the removal of each remaining item.
   template <typename Item, typename Keep>
-  void Remove(const std::vector<Item>& items, std::vector<double> need, Keep keep, size_t limit = SIZE_MAX) {
-    RemoveIndexes(std::move(need), limit, [&](const Remaining& remaining) {
+  bool Remove(const std::vector<Item>& items, std::vector<double> need, Keep keep, size_t limit = SIZE_MAX) {
+    return RemoveIndexes(std::move(need), limit, [&](const Remaining& remaining) {
       std::vector<Item> kept;
       for (const size_t i : remaining) kept.push_back(items[i]);
       return keep(std::move(kept));
@@ -102,7 +106,7 @@ class Shrinker {
   struct Pass;
   bool RunPass(const Pass& pass);
   void Repeat(const std::vector<Pass>& passes);
-  void RemoveIndexes(std::vector<double> need, size_t limit, absl::FunctionRef<RunConfig(const Remaining&)> keep);
+  bool RemoveIndexes(std::vector<double> need, size_t limit, absl::FunctionRef<RunConfig(const Remaining&)> keep);
   bool IsLarger(const RunConfig& config, const Trial& trial) const;
   RunConfig Bounded(RunConfig candidate) const;
   void Accept(RunConfig config, Trial trial);

@@ -72,8 +72,7 @@ absl::StatusOr<StoredRun> StoreSmallest(const Shrinker& shrinker, const Trials& 
     const std::optional<PauseCause> pauses = Interrupted() ? std::nullopt : RemainingPauses(shrinker, reruns);
     const absl::Status added = pauses ? WritePauses(directory, *pauses) : absl::OkStatus();
     if (!added.ok()) console.Complain(added);
-    return shrinker.has_minimal_faults ? WriteFileAtomically(Concat(directory, "/", kShrunkFile), "")
-                                       : absl::OkStatus();
+    return WriteTestedItems(directory, shrinker);
   };
   return RunAndStore(shrinker.Result(), {store, true, complete});
 }

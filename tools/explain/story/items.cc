@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/base/time_words.h"
@@ -73,6 +75,13 @@ std::string OtherItemText(const Decision& decision) {
   return decision.kind == "disk" ? "The disk loses an unsynced change." : "A client hangs up on its request.";
 }
 
+std::string_view PluralOf(std::string_view kind) {
+  constexpr std::string_view kPlurals[] = {"delays",          "losses",      "duplicates", "old states",
+                                           "thread switches", "disk losses", "hang-ups"};
+  static_assert(std::size(kPlurals) == std::size(kItemKinds));
+  return kPlurals[std::ranges::find(kItemKinds, kind) - std::begin(kItemKinds)];
+}
+
 // A shrunk run may have so few messages between its nodes that no heuristic needs to choose.
 void AddFewMessages(const Trace& trace, Story* story) {
   constexpr size_t kFewMessages = 8;
@@ -118,8 +127,10 @@ void AddOperationItems(const Evidence& evidence, Story* story) {
   InsertItems(std::move(items), "operation", story);
 }
 
-void AddDecisionItems(std::vector<Decision> decisions, const Evidence& evidence, Story* story) {
-  if (story->moments.empty() || evidence.trace() == nullptr) return;
+std::vector<std::string_view> AddDecisionItems(std::vector<Decision> decisions, const Evidence& evidence,
+                                               Story* story) {
+  std::vector<std::string_view> kinds;
+  if (story->moments.empty() || evidence.trace() == nullptr) return kinds;
   AddFewMessages(*evidence.trace(), story);
   std::ranges::stable_sort(decisions, {}, &Decision::at);
   for (const std::string_view kind : kItemKinds) {
@@ -141,8 +152,26 @@ void AddDecisionItems(std::vector<Decision> decisions, const Evidence& evidence,
         continue;
       story->messages.insert(std::ranges::upper_bound(story->messages, number), number);
     }
+    if (!moments.empty()) kinds.push_back(kind);
     InsertItems(std::move(moments), kind, story);
   }
+  return kinds;
+}
+
+void NoteUntestedItems(const std::vector<std::string_view>& kinds, const absl::StatusOr<std::string>& tested_kinds,
+                       Story* story) {
+  const std::set<std::string> tested = absl::StrSplit(tested_kinds.value_or(""), '\n');
+  std::vector<std::string_view> untested;
+  for (const std::string_view kind : kinds) {
+    if (!tested.contains(std::string(kind))) untested.push_back(PluralOf(kind));
+  }
+  if (untested.empty() && (tested_kinds.ok() || story->moments.size() < 2)) return;
+  story->has_untested_items = true;
+  const auto append = [](std::string* text, std::string_view noun) { *text += noun; };
+  story->faults_note =
+      tested_kinds.ok() ? Concat("Shrinking could not remove the operations or the faults. It did not test all ",
+                                 absl::StrJoin(untested, " and ", append), ", so some may not be needed.")
+                        : "Some of these items may not be needed: shrinking has not tested each one in this run.";
 }
 
 }  // namespace gyre

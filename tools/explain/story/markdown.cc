@@ -5,7 +5,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "checkers/serial/trial.h"
 #include "checkers/user_call.h"
 #include "checkers/witness.h"
@@ -85,6 +87,13 @@ std::string OtherTraffic(const Story& story, const Evidence& evidence) {
 
 std::string Indented(std::string_view text) {
   return Concat("    ", absl::StrReplaceAll(EscapeLines(text), {{"\n", "\n    "}}), "\n");
+}
+
+// A code block is not wrapped when it is printed. The checker indents its drawings and the output that it quotes.
+std::string CheckerTextInMarkdown(std::string_view reason) {
+  std::vector<std::string> lines = absl::StrSplit(ToAbsl(reason), '\n');
+  for (std::string& line : lines) line = line.starts_with(' ') ? line : WrapProse(line, kResultColumns);
+  return Indented(absl::StrJoin(lines, "\n"));
 }
 
 // Whether CommonMark or GitHub may read the character at `i` as markup.
@@ -185,7 +194,8 @@ std::string HeadOf(const Story& story, const Evidence& evidence, const HeadLimit
   }
   text += Concat("Workload ", config.workload, ", ", Counted(ServerNames(config.nodes).size(), "node"), ", seed ",
                  ToString(SeedOf(config)), ": ", story.kind, ".\n\n", MomentsInMarkdown(story));
-  if (!story.faults_note.empty() && !limits.is_short()) text += Concat(story.faults_note, "\n\n");
+  if (!story.faults_note.empty() && (!limits.is_short() || story.has_untested_items))
+    text += Concat(story.faults_note, "\n\n");
   return text + BlocksInMarkdown(story.stacks, limits);
 }
 
@@ -218,7 +228,8 @@ std::string EndOfLongReport(const Story& story, const Evidence& evidence, const 
   text += is_pack ? "\nThis replay runs the files of a pack. To try a fix, add `--project .` in your checkout."
                   : "\nTo try a fix, rebuild the program or its image, and replay.";
   text += " A pass exits with 0.\n";
-  if (!RepeatsStory(story, evidence)) text += Concat("\n## What the checker says\n\n", Indented(story.reason));
+  if (!RepeatsStory(story, evidence))
+    text += Concat("\n## What the checker says\n\n", CheckerTextInMarkdown(story.reason));
   if (request.suggests_bisect) {
     text += Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", RunWord(request.directory), "\n");
   }

@@ -8,6 +8,7 @@
 #include "sim/base/concat.h"
 #include "sim/history/packet_text.h"
 #include "tools/base/console.h"
+#include "tools/base/plural.h"
 #include "tools/explain/story/evidence.h"
 #include "tools/explain/words/template.h"
 
@@ -134,7 +135,7 @@ std::string InWords(std::string_view phrases, std::string_view f, const Json& va
   if (phrase.empty()) phrase = PhraseOf(phrases, f);
   if (phrase.empty()) return Concat(f, value.is_null() ? "" : " ", value.is_null() ? "" : Brief(value));
   const auto fill = [&](std::string_view name) -> std::optional<std::string> {
-    if (name == "#") return value.is_array() ? Concat(value.AsArray().size()) : "no";
+    if (name == "elements") return value.is_array() ? Counted(value.AsArray().size(), "element") : "no elements";
     if (name == "*") return PartsInWords(phrases, value, end);
     const Json* part = nullptr;
     for (const absl::string_view path : absl::StrSplit(ToAbsl(name), '|')) {

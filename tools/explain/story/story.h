@@ -71,7 +71,8 @@ struct Story {
   std::string assertion;               // the user's failed assertion or exception, with its values; may be empty
   std::vector<RequestTrace> requests;  // the one to look at first comes first
   std::set<size_t> crossed;            // of the evidence's faults: those that broke the path of the failing value
-  std::string faults_note;             // Markdown: how to learn which faults are needed; may be empty
+  std::string faults_note;             // Markdown: which items are known to be needed; may be empty
+  bool has_untested_items = false;     // the moments list items of a smaller run that may not be needed
   std::vector<size_t> needed_faults;   // of the evidence's faults
   Assumptions assumes;                 // that the needed faults break
   std::vector<EvidenceBlock> stacks;

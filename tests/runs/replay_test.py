@@ -188,6 +188,11 @@ class Replay(runs.RunsTestCase):
         again = self.gyre("replay", "store/latest", "--override", "none", status=0)
         Message("override-matched-nothing-kind", digest=first.digest()).assert_in(again.out)
         Message("override-matched-nothing").assert_in(again.out)
+        self.write("many", "".join(f'{{"kind": "delay", "key": "{key:016x}", "value": 5}}\n' for key in range(130)))
+        many = self.gyre("replay", "store/latest", "--override", "many", "--store", "store", status=0).out
+        self.assertEqual(many.count('{"kind":"delay"'), 3)
+        self.assertIn(" 127 ", many)
+        Message("override-matched-nothing").assert_not_in(self.gyre("replay", "store/latest", status=0).out)
         self.write("junk", "half a line")
         self.assertEqual(self.gyre("replay", "store/latest", "--override", "junk", status=254).err,
                          Message("junk-override-line-not"))

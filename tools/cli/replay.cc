@@ -137,18 +137,17 @@ absl::StatusOr<RunConfig> Changed(const Recorded& recorded, const CommandLine<Re
   return config;
 }
 
-std::string Unmatched(const RunResult& result) {
+// The lines of --override that decided nothing. A shrunk run has many unused overrides of its own, which do no harm.
+std::string UnusedOverrides(const RunResult& result, const RunConfig& recorded) {
+  constexpr size_t kMaxShown = 3;
   std::string text;
+  size_t count = 0;
   for (const Decision& decision : result.unmatched_overrides) {
-    // Searches write those of pauses, for points that a run may not come to.
-    if (IsOfPause(decision.kind) || decision.kind == kAimedSiteKind || decision.kind == kMachineKind) continue;
-    // The shrinker clears whole kinds, of which a run may have no decision. A client belongs to its operation.
-    const bool is_cleared = decision.kind == kOperationKind || IsOfMessage(decision) ||
-                            std::ranges::count(kDisturbanceKinds, decision.kind) > 0;
-    if ((decision.key == "*" && is_cleared) || decision.kind == kClientKind) continue;
-    text += Concat("Skipped a saved choice that this run never reached: ", ToJsonLine(decision), "\n");
+    const auto is_same = [&](const Decision& each) { return each.kind == decision.kind && each.key == decision.key; };
+    if (std::ranges::any_of(recorded.overrides, is_same) || ++count > kMaxShown) continue;
+    text += Concat("This run never reached the override ", ToJsonLine(decision), "\n");
   }
-  return text;
+  return count > kMaxShown ? Concat(text, "It did not reach ", count - kMaxShown, " more.\n") : text;
 }
 
 absl::Status CheckPaths(const ReplayOptions& flags, const std::string& place) {
@@ -357,7 +356,7 @@ class Replay {
     const std::string name = flags_.store.empty() ? "" : ShortNameOf(flags_.store, run.record.result.store);
     console_.Print(FormatResults(config, run.result, run.record.result, run.comparison, console_.colour,
                                  {name, again, KeepCommand(config), run.picture}));
-    if (!verdict_.search.has_value()) console_.Print(Unmatched(run.result));
+    if (forced) console_.Print(UnusedOverrides(run.result, recorded.record.config));
     if (run.status == ExitStatus::kInterrupted) return run.status;
     const DigestComparison digests =
         CompareDigests(recorded.record, recorded.store, run.record, directory, forced || variant_ != nullptr);
@@ -401,8 +400,10 @@ class Replay {
     const bool is_shown = run.status == ExitStatus::kInvalid;
     const std::string other =
         search && search->different && !is_shown && !overlay_ ? StoreVariant(search->different->config) : "";
+    // A commit that passes during a bisection comes before the bug.
+    const bool may_be_fix = has_edits_ && !flags_.bisect;
     console_.Print(Concat(DescribeOtherFailure(*recorded.failure, run.record.result), missed_,
-                          copy_.ToShown(DescribeVerdict(verdict_, *recorded.failure, replayed_, other))));
+                          copy_.ToShown(DescribeVerdict(verdict_, *recorded.failure, replayed_, other, may_be_fix))));
     return is_shown && variant_ != nullptr ? run.record.result.store : other;
   }
 

@@ -33,13 +33,16 @@ std::string SweepFor(RunConfig config) {
   return EscapeForTerminal(ShellCommand(config, "1-500"));
 }
 
-std::string EvidenceOf(const VariantSearch& search, const RunConfig& config) {
+std::string EvidenceOf(const VariantSearch& search, const RunConfig& config, bool may_be_fix) {
   if (!search.not_exercised.empty()) {
     return Concat("NOT EXERCISED: ", EscapeForTerminal(search.not_exercised), ". So the bug may still be there.\n");
   }
   if (search.doubt.empty() && search.uses_proof)
-    return "The replay passes. The search was short, because the file records the fix.\n";
-  if (search.doubt.empty()) return "The replay passes: it exercised the saved failure, and no run failed.\n";
+    return "Still fixed. The search was short, because the file records the fix.\n";
+  if (search.doubt.empty()) {
+    return Concat(may_be_fix ? "Fixed: the replay" : "The replay passes: it",
+                  " exercised the saved failure, and no run failed.\n");
+  }
   if (search.uses_proof) return Concat("This pass is weak evidence: ", EscapeForTerminal(search.doubt), ".\n");
   return Concat("This pass is weak evidence: ", EscapeForTerminal(search.doubt), ".\n",
                 search.was_short_of_time ? BusyMachineNote() : "", "To strengthen it, sweep: ", SweepFor(config), "\n");
@@ -128,12 +131,13 @@ std::string DescribeSearch(const VariantSearch& search, const SavedFailure& save
 }
 
 std::string DescribeVerdict(const ReplayVerdict& verdict, const SavedFailure& saved, const RunConfig& config,
-                            const std::string& store) {
+                            const std::string& store, bool may_be_fix) {
   if (!verdict.search.has_value()) return "";
   std::string text = Concat(DescribeSearch(*verdict.search, saved), "\n");
   if (!store.empty()) text += Concat("That run: ", ProgramName(), " explain ", ShellWord(store), "\n");
   const bool has_reason = verdict.answer == ReplayAnswer::kNotExercised && !verdict.search->not_exercised.empty();
-  return verdict.answer == ReplayAnswer::kPasses || has_reason ? text + EvidenceOf(*verdict.search, config) : text;
+  if (verdict.answer == ReplayAnswer::kPasses || has_reason) text += EvidenceOf(*verdict.search, config, may_be_fix);
+  return text;
 }
 
 std::string AdviceToRecordFix(const ReplayVerdict& verdict, const Recorded& recorded, const std::string& path) {

@@ -15,9 +15,9 @@ std::string DescribeOtherFailure(const SavedFailure& saved, const RunSummary& ru
 // One line on the runs of the search, without a line break.
 std::string DescribeSearch(const VariantSearch& search, const SavedFailure& saved);
 // Lines on what the search tried, and on how far a pass can be trusted. `config` is the replay. `store` has a failing
-// run that the report does not show, or is empty.
+// run that the report does not show, or is empty. `may_be_fix`: the user has edited the program since the failure.
 std::string DescribeVerdict(const ReplayVerdict& verdict, const SavedFailure& saved, const RunConfig& config,
-                            const std::string& store);
+                            const std::string& store, bool may_be_fix);
 // The command that records the fix in the seed file, or an empty text if there is nothing to record.
 std::string AdviceToRecordFix(const ReplayVerdict& verdict, const Recorded& recorded, const std::string& path);
 

@@ -56,7 +56,7 @@ FixResult RecordFix(const std::string& path, const std::string& story, VariantSe
   if (Interrupted()) return {.error = absl::CancelledError()};
   SavedFailure failure = *seed->recorded.failure;
   FixResult result = {.evidence = DescribeOtherFailure(failure, replay->scenario.summary) +
-                                  DescribeVerdict(verdict, failure, seed->config, "")};
+                                  DescribeVerdict(verdict, failure, seed->config, "", true)};
   const bool is_only_in_test = verdict.search && verdict.search->other_faults + verdict.search->fresh > 0;
   if (verdict.answer == ReplayAnswer::kStillFails && !is_only_in_test) return result;
   if (verdict.answer != ReplayAnswer::kPasses || !verdict.search.has_value()) {

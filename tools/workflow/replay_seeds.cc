@@ -29,13 +29,15 @@ constexpr size_t kChangedNamed = 3;
 struct SeedOutcome {
   // A child sends these.
   ExitStatus status = ExitStatus::kUsage;  // of the replay itself, until Conclude compares the result with `expect`
-  Reproduction reproduction = Reproduction::kIncomparable;
   std::string text;
   ScenarioRun run = ScenarioRun();  // with braces, GCC 12 reports an uninitialized member
   bool has_edits = false;
 
   bool outdated = false;  // it does not fail as expected, and need not, since gyre's rules have changed
   bool is_weak = false;
+  bool is_fixed = false;     // the failure is gone after an edit, on strong evidence
+  uint64_t variants = 0;     // that passed
+  uint64_t fresh_seeds = 0;  // that passed
   Json judged = Json::ObjectOf({{"variants", Json()}});
 };
 
@@ -78,14 +80,13 @@ SeedOutcome Replayed(const std::string& path, int core, const ReplaySeedsOptions
   if (!replay.ok()) return {.text = std::string(replay.status().message())};
   const DigestComparison& digests = replay->digests;
   SeedOutcome outcome{digests.IsReproduced(given.strict) ? ExitStatus::kValid : ExitStatus::kNotReproduced,
-                      digests.reproduction, DigestsInWords(digests), replay->scenario, digests.has_edits};
+                      DigestsInWords(digests), replay->scenario, digests.has_edits};
   for (const std::string& note : seed->notes) outcome.text += Concat(". ", note);
   return outcome;
 }
 
 std::string Send(const SeedOutcome& outcome) {
   return Json::ObjectOf({{"status", static_cast<int>(outcome.status)},
-                         {"reproduction", static_cast<int>(outcome.reproduction)},
                          {"text", outcome.text},
                          {"end", static_cast<int>(outcome.run.end)},
                          {"did_less", outcome.run.did_less},
@@ -105,8 +106,7 @@ SeedOutcome Receive(const std::string& line) {
   run.summary.in_recovery = json->Find("in_recovery")->AsBool();
   run.summary.has_costly_start = json->Find("has_costly_start")->AsBool();
   run.summary.failed_tests = FailedTestsFromJson(*json->Find("failed_tests"));
-  return {static_cast<ExitStatus>(json->Find("status")->AsInt()),
-          static_cast<Reproduction>(json->Find("reproduction")->AsInt()), json->Find("text")->AsString(), run,
+  return {static_cast<ExitStatus>(json->Find("status")->AsInt()), json->Find("text")->AsString(), run,
           json->Find("has_edits")->AsBool()};
 }
 
@@ -121,8 +121,11 @@ std::string ApplyVerdict(const OpenedSeed& seed, const ReplayVerdict& verdict, S
   if (!seed.recorded.failure.has_value()) return "";
   const bool passes = verdict.search && verdict.answer == ReplayAnswer::kPasses;
   outcome->is_weak = passes && !search.doubt.empty();
+  outcome->is_fixed = passes && !outcome->is_weak && (outcome->has_edits || search.uses_proof);
+  outcome->variants = search.passed;
+  outcome->fresh_seeds = search.fresh_passed;
   return Concat(DescribeOtherFailure(*seed.recorded.failure, result),
-                DescribeVerdict(verdict, *seed.recorded.failure, seed.config, result.store),
+                DescribeVerdict(verdict, *seed.recorded.failure, seed.config, result.store, outcome->has_edits),
                 passes ? UnpausedWarning(result.unpaused) : "");
 }
 
@@ -145,9 +148,11 @@ void Conclude(const std::string& path, const ReplaySeedsOptions& options, const 
   outcome->status =
       StatusOfReplay(ReplayMode::kDirectory, recorded, verdict.answer, result, outcome->status == ExitStatus::kValid);
   outcome->outdated = !as_expected && outcome->status == ExitStatus::kValid;
+  outcome->is_fixed = outcome->is_fixed && as_expected && outcome->status == ExitStatus::kValid;
   const std::string other =
       Concat(outcome->outdated ? ", formerly " : ", NOT AS EXPECTED: should be ", ToString(*recorded.expect));
-  outcome->text = Concat(ToString(ExpectationOf(result)), as_expected ? ", as expected" : other, "; ", outcome->text);
+  const std::string answer = Concat(ToString(ExpectationOf(result)), as_expected ? ", as expected" : other);
+  outcome->text = Concat(outcome->is_fixed ? "fixed" : answer, "; ", outcome->text);
   for (const absl::string_view line : absl::StrSplit(lines, '\n', absl::SkipEmpty())) {
     outcome->text += Concat("\n  ", ToStd(line));
   }
@@ -162,6 +167,23 @@ Json ToJson(const std::string& path, const SeedOutcome& outcome) {
   return json;
 }
 
+// Empty if no failure is fixed.
+std::string EvidenceOfFixes(const std::map<size_t, SeedOutcome>& outcomes) {
+  size_t fixes = 0;
+  uint64_t variants = UINT64_MAX;
+  uint64_t fresh_seeds = UINT64_MAX;
+  for (const auto& [number, outcome] : outcomes) {
+    if (!outcome.is_fixed) continue;
+    ++fixes;
+    variants = std::min(variants, outcome.variants);
+    fresh_seeds = std::min(fresh_seeds, outcome.fresh_seeds);
+  }
+  if (fixes == 0) return "";
+  return Concat(fixes == 1 ? "The fix passed the saved run" : "Each fix passed its saved run",
+                fresh_seeds > 0 ? ", " : " and ", fixes == 1 ? "" : "at least ", Counted(variants, "variant"),
+                fresh_seeds > 0 ? Concat(" and ", Counted(fresh_seeds, "fresh seed")) : "", ".\n");
+}
+
 // What all came to: counts of what happened, nothing of what did not.
 std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
   struct Row {
@@ -169,13 +191,13 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
     bool (*counts)(const SeedOutcome& outcome);
   };
   constexpr Row kRows[] = {
-      {"as expected", [](const SeedOutcome& o) { return o.status == ExitStatus::kValid && !o.outdated; }},
+      {"fixed", [](const SeedOutcome& o) { return o.is_fixed; }},
+      {"as expected",
+       [](const SeedOutcome& o) { return o.status == ExitStatus::kValid && !o.outdated && !o.is_fixed; }},
       {"not as expected", [](const SeedOutcome& o) { return o.status == ExitStatus::kDisagrees; }},
       {"not reproduced", [](const SeedOutcome& o) { return o.status == ExitStatus::kNotReproduced; }},
       {"not run", [](const SeedOutcome& o) { return o.status == ExitStatus::kUsage; }},
       {"ended by a bug in gyre", [](const SeedOutcome& o) { return o.status == ExitStatus::kBug; }},
-      {"with a changed program (digests not compared)",
-       [](const SeedOutcome& o) { return o.reproduction == Reproduction::kChanged; }},
       {"outdated by a change of gyre's rules", [](const SeedOutcome& o) { return o.outdated; }},
       {"with only weak evidence of a fix", [](const SeedOutcome& o) { return o.is_weak; }},
   };
@@ -185,8 +207,8 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
         std::count_if(outcomes.begin(), outcomes.end(), [&](const auto& each) { return row.counts(each.second); });
     if (count > 0) parts.push_back(Concat(count, " ", row.what));
   }
-  std::string text =
-      Concat("\n", Counted(outcomes.size(), "seed"), ": ", absl::StrJoin(parts, ", "), "\n");
+  std::string text = Concat("\n", Counted(outcomes.size(), "seed"), ": ", absl::StrJoin(parts, ", "), "\n",
+                            EvidenceOfFixes(outcomes));
   if (std::any_of(outcomes.begin(), outcomes.end(), [](const auto& each) { return each.second.outdated; })) {
     text += "An outdated seed may pass even though the bug is still there. Find a new failing seed with `gyre sweep`, "
             "and save it with `gyre save DIR FILE --update`.\n";
@@ -248,7 +270,10 @@ ExitStatus ReplaySeeds(const std::string& directory, ReplaySeedsOptions options,
     worst = Worst(worst, ExitStatus::kUsage);
   }
   if (Interrupted()) worst = Worst(worst, StatusOfInterrupt());
-  console.Print(Summary(outcomes));
+  if (!outcomes.empty()) console.Print(Summary(outcomes));
+  if (Interrupted()) {
+    console.Print(Concat("Interrupted: no verdict for ", Counted(paths->size() - outcomes.size(), "seed"), ".\n"));
+  }
   if (options.json) {
     console.PrintLines(Concat(Json::ObjectOf({{"status", static_cast<int>(worst)}, {"files", files}}).Dump(), "\n"));
   }

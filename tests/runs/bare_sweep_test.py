@@ -10,6 +10,7 @@ import tomllib
 import unittest
 
 import runs
+from golden import Message
 
 # A counter that is in memory repeats its ids after a restart. NEXT stands for the next id.
 NODE = r"""#!/bin/bash
@@ -65,6 +66,23 @@ class BareSweep(runs.RunsTestCase):
         self.gyre("replay", "seeds", status=0)
         result = self.gyre("sweep", "--json", "--seeds", "1-2", status=0).json()
         self.assertEqual((result["failures"], result["seed_file"], result["exercised"]["seeds"]), ([], None, 2))
+
+    def test_save_gives_any_test_these_steps(self):
+        self.project(FORGETFUL)
+        self.write("gyre.toml", TESTS.replace("[default]", "[crashes]"))
+        self.assertIsNone(self.gyre("sweep", "crashes", "--json", "--stop-after", 1, status=1).json()["seed_file"])
+        saved = self.gyre("sweep", "crashes", "--save", "--json", status=1).json()["seed_file"]
+        self.assertEqual(self.gyre("sweep", "crashes", "--save", "--json", "--seeds", "1-1", status=1).json()["known"], [saved])
+        self.assertIn("--save", self.gyre("sweep", "crashes", "--save", "--batch", 1, status=254).err)
+        self.project(CORRECT)
+        self.write("gyre.toml", TESTS.replace("[default]", "[crashes]"))
+        Message("one-seed-fixed").assert_in(self.gyre("replay", "seeds", status=0).out)
+
+    def test_save_needs_no_gyre_toml(self):
+        self.write("node", NODE.replace("NEXT", CONSTANT), 0o755)
+        result = self.gyre("sweep", "-w", "unique-ids", "--bin", "./node", "--node-count", 1, "--time-limit", 1, "--seeds", "1-1", "--save",
+                           "--json", status=1).json()
+        self.gyre("replay", result["seed_file"], status=1)
 
     def test_it_stops_at_a_failure_without_faults(self):
         self.project(CONSTANT)

@@ -82,8 +82,8 @@ SweepEnd CheckWithoutFaults(const ResolvedSweep& sweep, const KnownFailures& kno
   return {};
 }
 
-// With `saves`, the smaller run becomes a regression test. The report comes first, because saving makes many more runs.
-void ShrinkFirstFailure(const SweepOptions& options, bool saves, const Console& console, SweepEnd* end) {
+// With --save, the smaller run becomes a regression test. The report comes first, because saving makes many more runs.
+void ShrinkFirstFailure(const SweepOptions& options, const Console& console, SweepEnd* end) {
   ShrinkRequest request = {{options.pool, options.shrink_budget}, options.place.store};
   request.keeps_subject = !end->known.empty();  // a new failure must not shrink to a known one
   bool has_optional_fault = false;
@@ -97,26 +97,26 @@ void ShrinkFirstFailure(const SweepOptions& options, bool saves, const Console& 
   end->status = ShrinkAndReport(end->first_invalid, request, console);
   if (end->shrunk.empty()) return ExplainFirstFailure(end->first_invalid, console);
   const std::string run = EscapeForTerminal(ShellWord(end->shrunk));
-  if (!saves) return console.Print(Concat("Replay: ", ProgramName(), " replay ", run, "\n"));
+  if (!options.save) return console.Print(Concat("Replay: ", ProgramName(), " replay ", run, "\n"));
   // A saved failure would keep failing after the user has accepted its assumption.
   console.Print(end->is_assumed && has_optional_fault
                     ? Concat("If this is a bug, keep it: ", ProgramName(), " save ", run, " seeds/NAME.json\n")
                     : SaveAsRegressionTest(options, console, end));
 }
 
-SweepEnd TakeSteps(const ResolvedSweep& sweep, bool takes_all_steps, const Console& console) {
+SweepEnd TakeSteps(const ResolvedSweep& sweep, const Console& console) {
   const SweepOptions& options = sweep.options;
   // With --against, only regressions fail.
-  const KnownFailures known = takes_all_steps && !sweep.old.has_value()
+  const KnownFailures known = options.save && !sweep.old.has_value()
                                   ? KnownFailures::Of(sweep.test.config(), options.pool, console)
                                   : KnownFailures();
   for (const std::string& file : known.files())
     console.Print(Concat("Known failure: ", EscapeForTerminal(file), " still fails.\n"));
-  SweepEnd end = takes_all_steps ? CheckWithoutFaults(sweep, known, console) : SweepEnd();
+  SweepEnd end = options.save ? CheckWithoutFaults(sweep, known, console) : SweepEnd();
   if (end.status == ExitStatus::kValid) end = SweepSeeds(sweep, known, console);
   end.known = known.files();
   if (options.shrink && end.status == ExitStatus::kInvalid && !end.first_invalid.empty())
-    ShrinkFirstFailure(options, takes_all_steps, console, &end);
+    ShrinkFirstFailure(options, console, &end);
   console.Print(end.assumptions);
   return end;
 }
@@ -132,17 +132,15 @@ ExitStatus RunSweep(CommandLine<SweepCommandOptions>& typed, const Console& cons
   absl::StatusOr<CommandLine<SweepOptions>> line = spec->Read<SweepOptions>();
   if (!line.ok()) return Refuse(line.status(), console);
   SweepOptions& options = line->options;
-  const bool takes_all_steps = typed.positional.empty() && !spec->origin.test.empty() && options.is_whole();
-  options.shrink = options.shrink || takes_all_steps;
+  if (typed.positional.empty() && !spec->origin.test.empty() && options.is_whole()) options.save = true;
   absl::StatusOr<ResolvedSweep> sweep = ResolveSweep(*spec, options);
   if (!sweep.ok()) return Refuse(sweep.status(), console);
-  sweep->stops_at_assumptions = !takes_all_steps || options.stop_after.has_value();
   for (const std::string& note : sweep->notes) console.Complain(note);
   CatchInterrupts();
   if (options.engine != "local") {
     if (const absl::Status status = SweepElsewhere(*sweep, console); !status.ok()) return Refuse(status, console);
   }
-  SweepEnd end = TakeSteps(*sweep, takes_all_steps, console);
+  SweepEnd end = TakeSteps(*sweep, console);
   if (!end.known.empty()) end.status = Worst(end.status, ExitStatus::kInvalid);
   if (!end.known.empty() && end.status == ExitStatus::kInvalid && !end.has_new_bug) {
     console.Print(
@@ -165,12 +163,13 @@ const Subcommand<SweepCommandOptions> kSweepCommand(
      .summary = "Test many seeds in parallel",
      .about = "Tests many seeds, one simulation per core, and stores each failure. The options come from the command "
               "line, or from the test NAME in gyre.toml.\n\n"
-              "Without a NAME or a program, it takes the test `default` through all steps: it runs once without "
-              "faults, sweeps until the first new failure, shrinks and explains that failure, and saves it in seeds/.",
+              "Without a NAME or a program, `gyre sweep` means `gyre sweep default --save`.",
      .example = "gyre new python workload && gyre sweep\n"
+                "gyre sweep crashes --save\n"
                 "gyre sweep --compose compose.yaml --nemesis partition --seeds 1-100",
      .checks_words = false,
-     .main_options = "workload serve compose bin client node-count nemesis time-limit seeds time-budget shrink json"},
+     .main_options = "service setup supervise compose bin node-count workload client properties nemesis time-limit "
+                     "seeds time-budget shrink save json"},
     RunSweep, OtherHelp);
 
 }  // namespace

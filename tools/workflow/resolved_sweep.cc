@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/resolve/stack.h"
 #include "tools/search/sweep/shared_starts.h"
@@ -59,9 +60,12 @@ absl::StatusOr<ResolvedSweep> ResolveSweep(const TestSpec& spec, SweepOptions op
   if (!options.coverage.empty() && (!options.db.empty() || options.engine != "local")) {
     return absl::InvalidArgumentError("--coverage needs all seeds to run here; omit --db and --engine.");
   }
+  options.shrink = options.shrink || options.save;
   if (options.shrink && !options.is_whole()) {
-    return absl::InvalidArgumentError("--shrink needs all seeds to run here; omit --batch and --engine.");
+    return absl::InvalidArgumentError(
+        Concat(options.save ? "--save" : "--shrink", " needs all seeds to run here; omit --batch and --engine."));
   }
+  const bool stops_at_assumptions = !options.save || options.stop_after.has_value();
   if (options.shrink && !options.stop_after.has_value()) options.stop_after = 1;
   const bool resumes = !options.seed && !options.seeds && !options.first_seed && options.db.empty();
   RunConfig config = test->config();
@@ -74,6 +78,7 @@ absl::StatusOr<ResolvedSweep> ResolveSweep(const TestSpec& spec, SweepOptions op
   config.found_by.first_seed = options.seeds->first;
   test->SetConfig(std::move(config));
   ResolvedSweep sweep = {*std::move(test), std::move(options), std::nullopt, resumes, std::move(notes)};
+  sweep.stops_at_assumptions = stops_at_assumptions;
   status = sweep.test.CheckRanges();
   if (status.ok()) status = ResolveOldVersion(&sweep);
   if (!status.ok()) return status;

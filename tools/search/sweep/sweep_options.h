@@ -54,6 +54,9 @@ struct SweepOptions : OutputOptions {
                                                                 .page = HelpPage::kSweeps,
                                                                 .max = kBillion - 1});
   bool shrink = Option(&shrink, false, {.name = "shrink", .help = "Shrink and explain the first failure"});
+  bool save = Option(&save, false, {.name = "save",
+                                    .help = "Run once without faults, sweep until a new failure, shrink and explain "
+                                            "it, and save it in seeds/"});
   Duration shrink_budget = Option(&shrink_budget, Seconds(60), {.name = "shrink-budget",
                                                                 .takes = "SECONDS",
                                                                 .help = "Real-time limit for --shrink",

@@ -153,6 +153,7 @@ absl::StatusOr<NemesisRecord> Reset(const Fault&, Cluster& cluster) {
 extern constinit const Nemesis kClockNemesis{
     .name = "clock",
     .noun = "clock fault",
+    .effect = "Makes clocks jump by up to ten years, strobe, or drift",
     .excluded_by = "clock",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("clock", options); },
     .begin = {.f = act_name::kSkewClock,

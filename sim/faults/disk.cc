@@ -130,6 +130,7 @@ const DiskFaultKind* FindDiskFaultKind(std::string_view name) {
 extern constinit const Nemesis kDiskNemesis{
     .name = nemesis_name::kDisk,
     .noun = "disk fault",
+    .effect = "Makes a disk full or slow, fails its calls, or flips a bit",
     .excluded_by = "disk",
     .coverage = DiskCoverage,
     .begin = {.f = act_name::kStartDiskFault,

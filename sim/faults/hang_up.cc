@@ -46,6 +46,7 @@ absl::StatusOr<NemesisRecord> StopHangUps(const Fault&, Cluster& cluster) {
 extern constinit const Nemesis kHangUpNemesis{
     .name = nemesis_name::kHangUp,
     .noun = "hang-up",
+    .effect = "Closes a client's connection in the middle of a request",
     .excluded_by = "network",
     .coverage = [](const NemesisOptions&, size_t) { return std::vector<std::string>{nemesis_name::kHangUp}; },
     .begin = {.f = "start-hang-ups",

@@ -113,6 +113,7 @@ absl::StatusOr<NemesisRecord> Start(const Fault& fault, Cluster& cluster) {
 extern constinit const Nemesis kKillNemesis{
     .name = nemesis_name::kKill,
     .noun = "kill",
+    .effect = "Kills nodes with SIGKILL, and restarts them with their files",
     .excluded_by = "kill",
     .coverage = KillCoverage,
     .begin = {.f = act_name::kKill,

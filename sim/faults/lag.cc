@@ -145,6 +145,7 @@ absl::StatusOr<NemesisRecord> StopLag(const Fault&, Cluster& cluster) {
 extern constinit const Nemesis kLagNemesis{
     .name = "lag",
     .noun = "lag",
+    .effect = "Delays the messages into or out of some nodes by up to 5 s",
     .excluded_by = "network",
     .coverage = [](const NemesisOptions& options, size_t count) {
       return count > 1 ? CoverageOfChoices("lag", options) : std::vector<std::string>();

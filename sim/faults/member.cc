@@ -40,6 +40,7 @@ absl::StatusOr<NemesisRecord> Join(const Fault&, Cluster& cluster) {
 extern constinit const Nemesis kMemberNemesis{
     .name = "member",
     .noun = "member",
+    .effect = "Asks a node to leave the cluster and to join it again",
     .excluded_by = "stop",
     .coverage = [](const NemesisOptions&, size_t node_count) {
       return node_count > 1 ? std::vector<std::string>{"member one"} : std::vector<std::string>();

@@ -147,6 +147,7 @@ struct NemesisAct {
 struct Nemesis {
   const char* name;         // as in --nemesis
   const char* noun;         // in reports: "power failure"
+  const char* effect;       // for the help and the manual; a sentence without its full stop
   const char* excluded_by;  // its value in the label com.antithesis.exclude_from_faults; empty: none
   // What Coverage may name after runs of so many nodes, "kill one"; nothing: the nemesis can do nothing to them.
   std::vector<std::string> (*coverage)(const NemesisOptions& options, size_t node_count);

@@ -1,5 +1,5 @@
 // The plan of faults: consecutive seeds go through each node with each kind of fault, and then through pairs of these.
-// The plan follows from the configuration, and a seed finds its part from its number (docs/reference/faults.md).
+// The plan follows from the configuration, and a seed finds its part from its number (docs/internals/faults.md).
 #pragma once
 
 #include <optional>

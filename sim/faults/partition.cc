@@ -107,6 +107,7 @@ std::string PartitionInWords(const Fault& fault) {
 extern constinit const Nemesis kPartitionNemesis{
     .name = nemesis_name::kPartition,
     .noun = "partition",
+    .effect = "Drops the messages between some nodes",
     .excluded_by = "network",
     .coverage = PartitionCoverage,
     .begin = {.f = act_name::kStartPartition,

@@ -34,6 +34,7 @@ absl::StatusOr<NemesisRecord> Resume(const Fault&, Cluster& cluster) {
 extern constinit const Nemesis kPauseNemesis{
     .name = "pause",
     .noun = "pause",
+    .effect = "Freezes nodes, like SIGSTOP",
     .excluded_by = "pause",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("pause", options); },
     .begin = {.f = act_name::kPause,

@@ -65,6 +65,7 @@ std::vector<Fault> OneByOne(const Fault& end, const Fault& begun, const NemesisO
 extern constinit const Nemesis kPowerNemesis{
     .name = nemesis_name::kPower,
     .noun = "power failure",
+    .effect = "Cuts the power, which loses writes that were not synced",
     .excluded_by = "kill",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("power", options); },
     .begin = {.f = act_name::kPowerOff,

@@ -83,6 +83,7 @@ absl::StatusOr<NemesisRecord> ResumeProcesses(const Fault&, Cluster& cluster) {
 extern constinit const Nemesis kProcessNemesis{
     .name = nemesis_name::kChildProcess,
     .noun = "process fault",
+    .effect = "Kills or pauses one process below a node's main program",
     .excluded_by = "kill",
     .coverage =
         [](const NemesisOptions& options, size_t) {

@@ -111,6 +111,7 @@ absl::StatusOr<NemesisRecord> StopResets(const Fault&, Cluster& cluster) {
 extern constinit const Nemesis kResetNemesis{
     .name = nemesis_name::kReset,
     .noun = "reset",
+    .effect = "Resets the TCP connections of some nodes",
     .excluded_by = "network",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("reset", options); },
     .begin = {.f = "start-resets",

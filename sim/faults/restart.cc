@@ -41,6 +41,7 @@ absl::StatusOr<NemesisRecord> StartStopped(const Fault&, Cluster& cluster) {
 extern constinit const Nemesis kReassignNemesis{
     .name = "reassign",
     .noun = "address reassignment",
+    .effect = "Restarts nodes at the old addresses of other nodes",
     .excluded_by = "stop",
     .coverage =
         [](const NemesisOptions& options, size_t count) {
@@ -66,6 +67,7 @@ extern constinit const Nemesis kReassignNemesis{
 extern constinit const Nemesis kReplaceNemesis{
     .name = "replace",
     .noun = "replace",
+    .effect = "Restarts nodes at new addresses",
     .excluded_by = "stop",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("replace", options); },
     .begin = {.f = "remove",
@@ -86,6 +88,7 @@ extern constinit const Nemesis kReplaceNemesis{
 extern constinit const Nemesis kRestartNemesis{
     .name = nemesis_name::kRestart,
     .noun = "restart",
+    .effect = "Stops nodes gracefully, and starts them again",
     .excluded_by = "stop",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("restart", options); },
     .begin = {.f = "stop",
@@ -105,6 +108,7 @@ extern constinit const Nemesis kRestartNemesis{
 extern constinit const Nemesis kUpgradeNemesis{
     .name = "upgrade",
     .noun = "upgrade",
+    .effect = "Switches nodes to the new version, one at a time",
     .excluded_by = "",
     .coverage = [](const NemesisOptions&, size_t) { return std::vector<std::string>{"upgrade one"}; },
     .begin = {.f = "start-upgrade",

@@ -46,6 +46,7 @@ absl::StatusOr<NemesisRecord> SpeedUp(const Fault&, Cluster& cluster) {
 extern constinit const Nemesis kSlowNemesis{
     .name = nemesis_name::kSlow,
     .noun = "slow",
+    .effect = "Makes nodes 10 to 100 times slower",
     .excluded_by = "throttle",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("slow", options); },
     .begin = {.f = "start-slow",

@@ -91,6 +91,11 @@ class Anomalies(unittest.TestCase):
             kinds.update(re.findall(r'node_?\.Find(?:Leak)?\("([\w-]+)", ', read(path)))
         self.assertEqual([kind for kind in kinds if not doc(kind).stdout.startswith(f"## {kind}\n")], [])
 
+    def test_faults_and_files(self):
+        self.assertIn('"f": "start-partition"', doc("partition").stdout)
+        self.assertRegex(doc("power").stdout, r"(?s)\A## power\n.*\n## --nemesis power\n")  # a finding too
+        self.assertIn("| `manifest` |", doc("run.json").stdout)
+
     def test_other_words(self):
         self.assertIn("| 22 | precondition-failed | yes |", doc("errors").stdout)
         self.assertIn("`lin-kv`", doc("services").stdout)

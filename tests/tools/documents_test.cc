@@ -7,12 +7,15 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/faults/nemesis.h"
 #include "tests/tools/golden.h"
 #include "tools/cli/all_options.h"
+#include "tools/cli/chapters.h"
 #include "tools/resolve/run_options.h"
+#include "tools/run/config_fields.h"
 #include "workloads/registry.h"
 
 namespace gyre::documents_test {
@@ -79,15 +82,34 @@ std::string WorkloadTable() {
   return table;
 }
 
-TEST_CASE("each fault is in the manual") {
+std::string FaultTable() {
+  std::string table = "| nemesis | effect | standard | `f` of its start, and of its end |\n|---|---|---|---|\n";
+  for (const Nemesis& nemesis : Nemeses()) {
+    table += Concat("| `", nemesis.name, "` | ", nemesis.effect, " | ", nemesis.is_standard ? "yes" : "", " | `",
+                    nemesis.begin.f, "`, `", nemesis.end.f, "` |\n");
+  }
+  return table;
+}
+TEST_CASE("the faults in the manual") { CheckPart("docs/reference/faults.md", "faults", FaultTable()); }
+
+TEST_CASE("each field of a fault is in the manual") {
   const absl::StatusOr<std::string> page = ReadFile(SourceRoot() + "/docs/reference/faults.md");
   REQUIRE(page.ok());
+  const std::string_view section = ChapterOf(*page, "## Fault files");
   for (const Nemesis& nemesis : Nemeses()) {
-    CAPTURE(std::string(nemesis.name));
-    CHECK(page->find(Concat("\n| `", nemesis.name, "` | ")) != std::string::npos);
-    CHECK(page->find(Concat("\n| `", nemesis.begin.f, "` | ")) != std::string::npos);
+    const std::string fields = Concat(nemesis.begin.members, " ", nemesis.end.members);
+    for (const absl::string_view field : absl::StrSplit(fields, ' ', absl::SkipEmpty())) {
+      CHECK_MESSAGE(section.find(Concat("\"", ToStd(field), "\"")) != std::string_view::npos, std::string(field));
+    }
   }
 }
+
+TEST_CASE("the fields of a run's config in the manual") {
+  std::string table = "| field of `config` | content |\n|---|---|\n";
+  for (const ConfigField& field : ConfigFields()) table += Concat("| `", field.name, "` | ", field.about, " |\n");
+  CheckPart("docs/reference/file-formats.md", "config", table);
+}
+
 TEST_CASE("the workloads in the manual") { CheckPart("docs/reference/workloads.md", "workloads", WorkloadTable()); }
 TEST_CASE("the protocol in the manual") {
   CheckPart("docs/reference/protocol.md", "protocol", MakeProtocolDoc(Protocols()));

@@ -1,5 +1,7 @@
 #include "tools/cli/chapters.h"
 
+#include <functional>
+
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
@@ -9,19 +11,34 @@ namespace gyre {
 namespace {
 
 constexpr char kAnomalies[] = "reference/anomalies.md";
+constexpr char kFileFormats[] = "reference/file-formats.md";
 constexpr char kFindings[] = "reference/findings.md";
 constexpr char kHeading[] = "## ";
 
-}  // namespace
-
-std::vector<std::string> AnomalyNames() {
+std::vector<std::string> HeadingsOf(std::initializer_list<const char*> files) {
   std::vector<std::string> names;
-  for (const char* file : {kAnomalies, kFindings}) {
+  for (const char* file : files) {
     for (const absl::string_view line : absl::StrSplit(ToAbsl(TextOf(file)), '\n')) {
       if (absl::StartsWith(line, kHeading)) names.emplace_back(line.substr(sizeof kHeading - 1));
     }
   }
   return names;
+}
+
+bool IsFileName(std::string_view heading) { return heading.find('.') != std::string_view::npos; }
+
+}  // namespace
+
+std::vector<std::string> AnomalyNames() { return HeadingsOf({kAnomalies, kFindings}); }
+
+std::vector<std::string> FileNames() {
+  std::vector<std::string> names = HeadingsOf({kFileFormats});
+  std::erase_if(names, std::not_fn(IsFileName));
+  return names;
+}
+
+std::string_view FileChapter(std::string_view name) {
+  return IsFileName(name) ? ChapterOf(TextOf(kFileFormats), Concat(kHeading, name)) : "";
 }
 
 // The beginning of that file explains the endings of cycles: "G-single-item-realtime" is a kind of G-single.

@@ -1,7 +1,10 @@
-// `gyre doc`: a workload's requests and responses, an anomaly's definition, or a page of the manual.
+// `gyre doc`: a workload's protocol, an anomaly, a finding, a fault, a file's fields, or a page of the manual.
+#include <algorithm>
+
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/base/spelling.h"
+#include "sim/faults/nemesis.h"
 #include "tools/cli/chapters.h"
 #include "tools/cli/command.h"
 #include "tools/cli/manual.h"
@@ -10,6 +13,18 @@
 namespace gyre {
 namespace {
 
+std::vector<std::string> FaultNames() {
+  std::vector<std::string> names;
+  for (const Nemesis& nemesis : Nemeses()) names.emplace_back(nemesis.name);
+  return names;
+}
+
+std::string FaultChapter(const Nemesis& nemesis) {
+  return Concat("## --nemesis ", nemesis.name, "\n\n", nemesis.effect, ". It is ", nemesis.is_standard ? "" : "not ",
+                "part of `--nemesis standard`. In a fault file:\n\n    ", nemesis.begin.example, "\n    ",
+                nemesis.end.example, "\n\n`gyre doc faults` has the details.");
+}
+
 // What there is to say of a word; empty: nothing.
 std::string DocOf(const std::string& word) {
   if (word == "all") return MakeProtocolDoc(Protocols());
@@ -17,6 +32,10 @@ std::string DocOf(const std::string& word) {
   if (const WorkloadRow* const workload = FindWorkload(word)) {
     return Concat(chapter, chapter.empty() ? "" : "\n\n", MakeProtocolDoc({workload->protocol}));  // long-fork is both
   }
+  // Some faults have a finding of the same name.
+  if (std::ranges::count(FaultNames(), word) > 0)
+    chapter += Concat(chapter.empty() ? "" : "\n\n", FaultChapter(NemesisOf(word)));
+  chapter += FileChapter(word);
   if (word == "errors") chapter = ChapterOf(MakeProtocolDoc({}), "### Errors");
   if (word == "services") chapter = ChapterOf(MakeProtocolDoc({}), "### Services");
   return chapter.empty() ? "" : Concat(chapter, "\n");
@@ -38,6 +57,7 @@ std::string Topics(const std::vector<ManualPage>& pages) {
                 pages.empty() ? "" : Concat("Pages of the manual:\n", list(TopicsOfPages(pages)), "\n\n"),
                 "Workloads, with their requests and responses:\n", list(WorkloadNames()),
                 "\n\nAnomalies and findings that a result can name:\n", list(AnomalyNames()),
+                "\n\nFaults:\n", list(FaultNames()), "\n\nFiles, with their fields:\n", list(FileNames()),
                 "\n\nOther topics:\n  errors    the error codes of responses\n  services  the key-value stores that "
                 "nodes can use\n  all       all workloads, errors and services\n"
                 "  manual    the directory of the installed manual\n");
@@ -46,8 +66,9 @@ std::string Topics(const std::vector<ManualPage>& pages) {
 absl::Status NoDocOf(const std::string& word, const std::vector<ManualPage>& pages) {
   std::vector<std::string> names = TopicsOfPages(pages);
   names.insert(names.end(), {"errors", "manual", "services"});
-  for (std::string& workload : WorkloadNames()) names.push_back(std::move(workload));
-  for (std::string& anomaly : AnomalyNames()) names.push_back(std::move(anomaly));
+  for (const std::vector<std::string>& more : {WorkloadNames(), AnomalyNames(), FaultNames(), FileNames()}) {
+    names.insert(names.end(), more.begin(), more.end());
+  }
   const std::vector<std::string> near = NearestNames(word, names);
   const char* const list =
       pages.empty() ? "the manual is not installed, and `gyre doc` lists the other topics." : "`gyre doc` lists them.";
@@ -87,11 +108,11 @@ ExitStatus Doc(CommandLine<NoOptions>& line, const Console& console) {
 
 const Subcommand<NoOptions> kDoc(
     {.name = "doc",
-     .words = "[PAGE|WORKLOAD|ANOMALY|errors|services|all|manual]",
-     .summary = "Print a page of the manual, a workload's protocol or an anomaly",
-     .about = "Prints a page of the manual, describes the requests and responses of a workload, or explains an anomaly "
-              "that a result names. Without an argument, it lists the topics.",
-     .example = "gyre doc faults\ngyre doc broadcast\ngyre doc G-single",
+     .words = "[TOPIC]",
+     .summary = "Print a page of the manual, or explain a name",
+     .about = "Prints a page of the manual, the requests and responses of a workload, the meaning of an anomaly, a "
+              "finding or a fault, or the fields of a file. Without an argument, it lists the topics.",
+     .example = "gyre doc faults\ngyre doc broadcast\ngyre doc G-single\ngyre doc run.json",
      .most = 1,
      .question = "gyre doc takes one topic, or no argument for a list."},
     Doc);

@@ -5,9 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
-#include "sim/base/check.h"
 #include "sim/base/concat.h"
-#include "sim/faults/fault_names.h"
 #include "sim/faults/nemesis.h"
 #include "tools/cli/all_options.h"
 #include "tools/cli/command.h"
@@ -23,7 +21,8 @@ struct PageRow {
 constexpr PageRow kPages[] = {
     {"faults", HelpPage::kFaults,
      "More options (`gyre doc faults` explains these, --faults and --p-loss):"},
-    {"limits", HelpPage::kLimits, "Limits of nodes and runs. A run reports each limit that it reaches."},
+    {"limits", HelpPage::kLimits,
+     "The machine and the services that nodes see, and the limits of a run. A run reports each limit that it reaches."},
     {"reports", HelpPage::kReports, "Options for extra output during a run, and for extra files."},
     {"sweeps", HelpPage::kSweeps,
      "Options for long sweeps, for resuming a sweep, and for sweeps on many machines.\n\n"
@@ -49,31 +48,12 @@ constexpr CommandGroup kOtherGroups[] = {
     {"Other", "images doc doctor completion version help"},
 };
 
-constexpr std::pair<std::string_view, const char*> kFaultEffects[] = {
-    {nemesis_name::kChildProcess, "Kills or pauses one process below a node's main program"},
-    {nemesis_name::kClock, "Makes clocks jump or drift"},
-    {nemesis_name::kDisk, "Makes a disk full or slow, fails its calls, or flips a bit"},
-    {nemesis_name::kHangUp, "Closes a client's connection in the middle of a request"},
-    {nemesis_name::kKill, "Kills nodes with SIGKILL, and restarts them with their files"},
-    {nemesis_name::kLag, "Delays the messages of some nodes by up to 5 s"},
-    {nemesis_name::kMember, "Asks a node to leave the cluster and to join it again"},
-    {nemesis_name::kPartition, "Drops the messages between some nodes"},
-    {nemesis_name::kPause, "Freezes nodes, like SIGSTOP"},
-    {nemesis_name::kPower, "Cuts the power, which loses writes that were not synced"},
-    {"reassign", "Restarts nodes at the old addresses of other nodes"},
-    {"replace", "Restarts nodes at new addresses"},
-    {nemesis_name::kReset, "Resets the TCP connections of some nodes"},
-    {nemesis_name::kRestart, "Stops nodes gracefully, and starts them again"},
-    {nemesis_name::kSlow, "Makes nodes 10 to 100 times slower"},
-    {"upgrade", "Switches nodes to the new version, one at a time"},
-};
-
 std::string KindsOfFaults() {
-  CHECK(std::size(kFaultEffects) == Nemeses().size());
   std::string standard;
   std::string others;
-  for (const auto& [name, effect] : kFaultEffects) {
-    (NemesisOf(name).is_standard ? standard : others) += absl::StrFormat("  %-13s  %s\n", ToAbsl(name), effect);
+  for (const Nemesis& nemesis : Nemeses()) {
+    (nemesis.is_standard ? standard : others) +=
+        Hanging(absl::StrFormat("  %-13s  ", nemesis.name), nemesis.effect) + "\n";
   }
   return Concat("--nemesis standard injects the faults that any correct system should survive without an operator:\n\n",
                 standard, "\nAdd others by name, as in --nemesis standard,power:\n\n", others, "\n");
@@ -97,9 +77,8 @@ of options.
   seeds = "1-100"            # for `gyre sweep` only
 
 `gyre test crashes` and `gyre sweep crashes` run one test. Without a name, they
-run the test `default`, or list the tests if there is none. An option on the
-command line overrides the file. Environment variables from both places are
-combined.
+run the test `default`, and `gyre sweep` adds --save. An option on the command
+line overrides the file. Environment variables from both places are combined.
 )";
 
 constexpr char kServersHelp[] = R"(To test a server that speaks HTTP or its own protocol, write a workload program.
@@ -109,7 +88,8 @@ commands write one with a small sample server, and find that server's bug:
   gyre new python workload
   gyre sweep
 
---service NAME=COMMAND runs a server or a worker on the node NAME. --serve runs
+--service NAME=COMMAND runs a server or a worker on the node NAME. --setup
+creates its first files, and --supervise restarts it when it exits. --serve runs
 one command on the nodes n0, n1 and so on, and --compose runs containers. Each
 node behaves like a separate machine:
 

@@ -16,6 +16,7 @@ using PathList = std::vector<std::string*>;
 // The columns without a default are required, so a row that omits one does not compile.
 struct ConfigField {
   const char* name;
+  const char* about;  // its row in the manual, as Markdown
   // Null: the run does not have the field.
   Json (*write)(const RunConfig& config);
   // REQUIRES: the options, and the earlier rows, have been read. An error is a clause: "has an invalid ...".

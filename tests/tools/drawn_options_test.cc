@@ -43,6 +43,19 @@ void CheckLaw(const Words& kind, uint64_t seeds) {
   }
 }
 
+TEST_CASE("the help of each option that a sweep draws says so") {
+  for (const char* const program : {"--bin", "--serve"}) {
+    const ResolvedTest test = Resolved({program, "/bin/cat", "--serve-as", "root", "--client", "/bin/true", "--nemesis",
+                                        "kill,partition", "--node-count", "3"});
+    for (uint64_t seed = 1; seed <= 24; ++seed) {
+      for (const OptionSetting& drawn : test.DrawnAt(seed)) {
+        const std::string help = FindOption(EntriesOf<RunOptions>(), drawn.name)->help;
+        CHECK_MESSAGE(help.find("sweep", help.find("(default: ")) != std::string::npos, drawn.name);
+      }
+    }
+  }
+}
+
 TEST_CASE("a drawn option equals a typed one: nodes and clients") {
   CheckLaw({"-w", "lin-kv", "--bin", "/bin/cat"}, 24);
   CheckLaw({"-w", "txn-list-append", "--bin", "/bin/cat", "--parity", "maelstrom", "--vary", "rate=1..9"}, 8);

@@ -137,7 +137,8 @@ const Subcommand<TestCommandOptions> kTestCommand(
      .example = "gyre test -w ./seats.py --service app='./seatd.py 8000' --nemesis kill\n"
                 "gyre test -w broadcast --bin ./flood --node-count 25 --latency 10",
      .checks_words = false,
-     .main_options = "workload serve compose bin client node-count nemesis time-limit rate latency seed json"},
+     .main_options = "service setup supervise compose bin node-count workload client properties nemesis time-limit "
+                     "rate latency seed json"},
     Test, [](const CommandLine<TestCommandOptions>& line) {
       const bool has_workload = std::ranges::count(line.given, "workload") > 0;
       return has_workload ? WorkloadHelp("test", line.options.run.config.workload) : "";

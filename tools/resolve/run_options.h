@@ -49,7 +49,8 @@ struct RunOptions {
                             .form = ListForm::kRepeated});
   std::string concurrency = Option(&concurrency, "1n", {.name = "concurrency",
                                                         .takes = "N",
-                                                        .help = "Clients in total, or per node as in 4n",
+                                                        .help = "Clients in total, or per node as in 4n (default: 1n; "
+                                                                "at least 4 with -w PROGRAM; a sweep varies it)",
                                                         .check = CheckConcurrencyText,
                                                         .can_vary = true});
   std::vector<std::string> client =
@@ -86,7 +87,7 @@ struct RunOptions {
                                                      .role = OptionRole::kProgram});
   std::optional<uint64_t> node_count = Option(&node_count, {}, {.name = "node-count",
                                                                 .takes = "N",
-                                                                .help = "Number of nodes, called n0, n1, ...",
+                                                                .help = "Number of nodes (default: 5; 1 with --serve)",
                                                                 .min = 1,
                                                                 .max = kMostNodes,
                                                                 .can_vary = true,
@@ -96,13 +97,12 @@ struct RunOptions {
                                                        .help = "Node names (n1 to n5 without --node-count)"});
   std::string nodes_file = Option(&nodes_file, "", {.name = "nodes-file",
                                                     .takes = "FILE",
-                                                    .help = "File with node names, one per line",
-                                                    .page = HelpPage::kLimits});
+                                                    .help = "File with node names, one per line"});
   std::string properties = Option(
       &properties, "", {.name = "properties", .takes = "PROGRAM", .help = kPropertiesHelp, .role = OptionRole::kCheck});
   std::string serve = Option(&serve, "", {.name = "serve",
                                           .takes = "COMMAND",
-                                          .help = "Run an ordinary server as each node",
+                                          .help = "Run one server on the nodes n0, n1, ...",
                                           .role = OptionRole::kProgram});
   std::vector<std::string> service = Option(&service, {}, {.name = "service",
                                                            .takes = "NAMES=COMMAND",
@@ -112,12 +112,10 @@ struct RunOptions {
   std::vector<std::string> setup = Option(&setup, {}, {.name = "setup",
                                                        .takes = "NAMES=COMMAND",
                                                        .help = "Create a service's first files (repeatable)",
-                                                       .page = HelpPage::kLimits,
                                                        .form = ListForm::kRepeated});
   std::vector<std::string> supervise = Option(&supervise, {}, {.name = "supervise",
                                                                .takes = "NAMES",
-                                                               .help = "Services to restart when they exit",
-                                                               .page = HelpPage::kLimits});
+                                                               .help = "Services to restart when they exit"});
   std::string upgrade_from = Option(&upgrade_from, "", {.name = "upgrade-from",
                                                         .takes = "OLD",
                                                         .help = "Version to start with, for --nemesis upgrade",

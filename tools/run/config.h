@@ -109,7 +109,8 @@ struct RunConfig {
   std::string workload = Option(&workload, "lin-kv",
                                 {.name = "workload",
                                  .takes = "NAME",
-                                 .help = "Workload (`gyre doc`) or your program",
+                                 .help = "Your program, or a built-in workload (default: lin-kv; commands with "
+                                         "--compose)",
                                  .letter = 'w',
                                  .is_safe = true});
   ProgramOptions program;          // of each node that has none of its own
@@ -142,8 +143,7 @@ struct RunConfig {
                                                 .role = OptionRole::kCheck});
   std::string serve_as = Option(&serve_as, "root", {.name = "serve-as",
                                                     .takes = "NAME",
-                                                    .help = "root, or user if the server rejects root",
-                                                    .page = HelpPage::kLimits,
+                                                    .help = "root or user (default: user if a server rejects root)",
                                                     .choices = "root user"});
   std::string parity = Option(&parity, "", {.name = "parity",
                                             .takes = "NAME",
@@ -156,7 +156,7 @@ struct RunConfig {
                                                           .can_vary = true});
   Ratio rate = Option(&rate, {5, 1}, {.name = "rate",
                                       .takes = "HZ",
-                                      .help = "Total operations per second",
+                                      .help = "Total operations per second (default: 5; a sweep varies it)",
                                       .max = 1'000'000,
                                       .can_vary = true});
   Duration rpc_timeout = Option(&rpc_timeout, Duration(),
@@ -167,7 +167,8 @@ struct RunConfig {
   Duration init_timeout = Option(&init_timeout, kUsualInitTimeout,
                                  {.name = "init-timeout",
                                   .takes = "SECONDS",
-                                  .help = "Timeout for a node's reply to init",
+                                  .help = "Time for a node to start (default: 10; 60 with --service, 300 with "
+                                          "--compose)",
                                   .page = HelpPage::kLimits,
                                   .role = OptionRole::kCheck});
   std::optional<Duration> setup_timeout =
@@ -211,14 +212,14 @@ struct RunConfig {
                                      {.name = "seq-kv-staleness",
                                       .takes = "N",
                                       .help = "Recent states that seq-kv may read from",
-                                      .page = HelpPage::kFaults,
+                                      .page = HelpPage::kLimits,
                                       .min = 1,
                                       .max = kBillion,
                                       .can_vary = true});
   uint64_t lww_kv_replicas = Option(&lww_kv_replicas, 2, {.name = "lww-kv-replicas",
                                                           .takes = "N",
                                                           .help = "Number of lww-kv replicas",
-                                                          .page = HelpPage::kFaults,
+                                                          .page = HelpPage::kLimits,
                                                           .min = 1,
                                                           .max = 1000,
                                                           .can_vary = true});
@@ -226,7 +227,8 @@ struct RunConfig {
   std::string nemesis_schedule = Option(&nemesis_schedule, kTimetable,
                                         {.name = "nemesis-schedule",
                                          .takes = "NAME",
-                                         .help = "bursts, episodes or timetable",
+                                         .help = "bursts, episodes or timetable (default: depends on the faults; a "
+                                                 "sweep varies it)",
                                          .page = HelpPage::kFaults,
                                          .choices = "bursts episodes timetable"});
   Duration longest_outage =
@@ -246,7 +248,8 @@ struct RunConfig {
   std::string start_crash = Option(&start_crash, "",
                                    {.name = "start-crash",
                                     .takes = "KIND:NODE:N",
-                                    .help = "Crash a server before file change N of its first start, or none",
+                                    .help = "Crash a server before file change N of its first start, or none "
+                                            "(default: a sweep varies it)",
                                     .page = HelpPage::kSweeps,
                                     .is_safe = true,
                                     .role = OptionRole::kFault});
@@ -257,11 +260,11 @@ struct RunConfig {
                                                                    .role = OptionRole::kCheck});
   bool fails_fast = Option(&fails_fast, false, {.name = "fail-fast",
                                                 .help = "End the run soon after its first failure",
-                                                .page = HelpPage::kLimits});
+                                                .page = HelpPage::kSweeps});
   uint64_t seeds_per_start = Option(&seeds_per_start, 1, {.name = "seeds-per-start",
                                                           .takes = "N",
                                                           .help = "Start the cluster once for every N seeds",
-                                                          .page = HelpPage::kLimits,
+                                                          .page = HelpPage::kSweeps,
                                                           .min = 1,
                                                           .max = 1000,
                                                           .role = OptionRole::kFault});
@@ -288,18 +291,18 @@ struct RunConfig {
                                  {.name = "service-time",
                                   .takes = "MS",
                                   .help = "Processing time per input line",
-                                  .page = HelpPage::kFaults,
+                                  .page = HelpPage::kLimits,
                                   .can_vary = true,
                                   .affects_start = true});
   Duration start_gap = Option(&start_gap, Milliseconds(2),
                               {.name = "start-gap",
                                .takes = "MS",
                                .help = "Time between the starts of nodes",
-                               .page = HelpPage::kFaults});
+                               .page = HelpPage::kLimits});
   std::string thread_schedule = Option(&thread_schedule, "fifo",
                                        {.name = "thread-schedule",
                                         .takes = "NAME",
-                                        .help = "fifo, brief, late, random or pct",
+                                        .help = "fifo, brief, late, random or pct (default: fifo; a sweep varies it)",
                                         .page = HelpPage::kFaults,
                                         .choices = "brief fifo late pct random",
                                         .affects_start = true});

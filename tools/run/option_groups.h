@@ -35,12 +35,14 @@ struct NetworkOptions : NetworkConfig {
   NetworkOptions() {
     DescribeOption(&latency, {.name = "latency",
                               .takes = "MS",
-                              .help = "Mean latency between nodes",
+                              .help = "Mean latency between nodes (default: 10 with faults, otherwise 0; a sweep "
+                                      "varies it)",
                               .can_vary = true,
                               .affects_start = true});
     DescribeOption(&distribution, {.name = "latency-dist",
                                    .takes = "NAME",
-                                   .help = "constant, exponential or uniform",
+                                   .help = "constant, exponential or uniform (default: exponential with faults or in a "
+                                           "sweep)",
                                    .page = HelpPage::kFaults,
                                    .affects_start = true});
     DescribeOption(&jitter, {.name = "jitter",
@@ -57,7 +59,7 @@ struct NetworkOptions : NetworkConfig {
                                      .affects_start = true});
     DescribeOption(&loss, {.name = "p-loss",
                            .takes = "P",
-                           .help = "Loss probability between nodes",
+                           .help = "Loss probability between nodes (default: 0; a sweep with partitions varies it)",
                            .max = 1,
                            .role = OptionRole::kFault,
                            .can_vary = true});
@@ -82,13 +84,14 @@ struct FaultOptions : NemesisOptions {
   FaultOptions() {
     DescribeOption(&faults, {.name = "nemesis",
                              .takes = "FAULTS",
-                             .help = "Faults to inject: {}",
+                             .help = "Faults to inject: standard, none, or kinds such as kill,partition",
                              .choices = NemesisChoices,
                              .form = ListForm::kOneText,
                              .role = OptionRole::kFault});
     DescribeOption(&interval, {.name = "nemesis-interval",
                                .takes = "SECONDS",
-                               .help = "Mean time between fault changes (default: random, 50 ms to 5 s)",
+                               .help = "Mean time between fault changes (default: random, 50 ms to 5 s; a sweep "
+                                       "varies it)",
                                .page = HelpPage::kFaults,
                                .can_vary = true});
     DescribeOption(&targets, {.name = "fault-targets",
@@ -111,7 +114,7 @@ struct FaultOptions : NemesisOptions {
                                     .needs_fault = {nemesis_name::kKill}});
     DescribeOption(&crash_at, {.name = "crash-at",
                                .takes = "NAME",
-                               .help = "Crash between steps, or at a system call",
+                               .help = "Crash between steps, or at a call (default: step; call in a sweep of servers)",
                                .page = HelpPage::kFaults,
                                .choices = "call step",
                                .needs_fault = {nemesis_name::kKill, nemesis_name::kPower}});
@@ -225,7 +228,7 @@ struct LimitOptions : NodeLimits {
                                    .role = OptionRole::kCheck});
     DescribeOption(&file_bytes, {.name = "max-files",
                                  .takes = "MIB",
-                                 .help = "Disk space per node",
+                                 .help = "Disk space per node (default: 256; 4096 with --compose or --files .)",
                                  .page = HelpPage::kLimits,
                                  .min = 1,
                                  .max = 1u << 20,

@@ -1,4 +1,4 @@
-"""Rules that keep a fact in its one table: the names of faults, the fields of a run, and the kind of run."""
+"""Rules that keep a fact in its one table: the names of faults and system calls, and the fields and kind of a run."""
 
 from __future__ import annotations
 
@@ -10,6 +10,9 @@ import source_text
 FAULTS = "sim/faults/"
 CONSTANTS = FAULTS + "fault_names.h"
 HELP = "tools/cli/help.cc"  # shows examples of what users type
+CALL_NUMBERS = "sim/host/arch/call_numbers.h"
+ABSENT_CALLS = "sim/host/arch/arm64/absent_calls.h"
+ARCHITECTURES = ("sim/host/arch/arm64/", "sim/host/arch/x86_64/")
 CONFIG = "tools/run/config.h"
 CONFIG_TABLE = ("tools/run/config_fields.cc", "tools/run/config_json.cc", "tools/run/node_json.cc",
                 "tools/run/script_json.cc")
@@ -34,6 +37,20 @@ def fault_names(files: Mapping[str, str]) -> Iterator[str]:
             for name in sorted(names.intersection(re.findall(r'"([\w-]+)"', code))):
                 if "-" in name or ABOUT_FAULTS.search(code):
                     yield f'{path}:{number}: "{name}" names a fault: use a trait of Nemesis, or {CONSTANTS}'
+
+
+def call_numbers(files: Mapping[str, str]) -> Iterator[str]:
+    """A unity build hides the missing include until the files of a unit change, and then only the arm64 build fails."""
+    absent = set(re.findall(r"SYS_\w+", files.get(ABSENT_CALLS, "")))
+    for path, text in files.items():
+        names = absent.intersection(re.findall(r"SYS_\w+", text))
+        if not names or not source_text.is_product_cpp(path) or path.startswith(ARCHITECTURES):
+            continue
+        included = [path]
+        for each in included:
+            included += set(re.findall(r'#include "([^"]+)"', files.get(each, ""))).difference(included)
+        if CALL_NUMBERS not in included:
+            yield f"{path}: arm64 lacks {min(names)}: include {CALL_NUMBERS}"
 
 
 def config_fields(files: Mapping[str, str]) -> Iterator[str]:

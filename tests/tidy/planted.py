@@ -52,6 +52,10 @@ CLEAN = {
     "sim/types.cc": "namespace gyre {\nstruct Taken;\nclass Outer { struct Taken {}; using Box = int; };\n"
                     "template <> struct Box<int> {};\nvoid F() { struct Taken {}; }\nstruct Taken taken{};\n"
                     "namespace inner { struct Taken {}; }\n}",
+    "sim/host/arch/arm64/absent_calls.h": "SYS_open,",
+    "sim/host/arch/call_numbers.h": "",
+    "sim/host/calls/open.h": include("sim/host/arch/call_numbers.h"),
+    "sim/host/calls/open.cc": include("sim/host/calls/open.h") + "\nif (nr == SYS_open) return;",
     "sim/host/arch/arm64/registers.h": "namespace gyre { struct Registers {}; }",
     "sim/host/arch/x86_64/registers.h": "namespace gyre { struct Registers {}; }",
     "sim/net/functions.cc": function("void Fits() {", 70) + function("const Row kRows[] = {", 99, "};") +
@@ -73,6 +77,7 @@ PLANTED = [
     ("bans", "tools/web/page/a.js", 'const name = fault.text.split(":")[0];', "not searched"),
     ("config-fields", "tools/run/config.h", "struct RunConfig {\n  Texts files;\n  int seed = Option(&seed, 0, {});\n"
      "  bool is_late = false;  // not stored\n  NodeList old_nodes;\n};", ":5: old_nodes needs a row"),
+    ("call-numbers", "sim/host/calls/a.cc", "if (nr == SYS_open) return;", "arm64 lacks SYS_open"),
     ("fault-names", "tools/run/a.cc", 'Find("stop-pause");', '"stop-pause" names a fault'),
     ("fault-names", "sim/clients/a.cc", 'if (fault.f == "pause") return;', '"pause" names a fault'),
     ("citations", "sim/net/a.cc", "// Ordered as absent.md says.", "absent.md"),

@@ -222,6 +222,7 @@ def header_of(path, files):
 # A rule takes the result of read_tree, and yields one line for each breach.
 RULES = {
     "bans": each_file(CODE, lambda path, lines, files: check_bans(path, lines)),
+    "call-numbers": declarations.call_numbers,
     "citations": each_file(SOURCES, check_citations),
     "config-fields": declarations.config_fields,
     "fault-names": declarations.fault_names,

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "tests/tools/golden.h"
+#include "tools/resolve/run_options.h"
 #include "tools/search/zoo_table.h"
 
 namespace gyre::drawn_options_test {

@@ -201,7 +201,8 @@ TEST_CASE("the recovery check does not repeat the values of a script") {
     const size_t scripted = written.size();
     CHECK(scripted > 0);
     for (int i = 0; i < 100; ++i) {
-      for (const std::string& write : UniqueWritesOf(take(replayed))) CHECK_MESSAGE(written.insert(write).second, write);
+      for (const std::string& write : UniqueWritesOf(take(replayed)))
+        CHECK_MESSAGE(written.insert(write).second, write);
     }
     CHECK(written.size() > scripted);
   }

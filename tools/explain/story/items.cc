@@ -168,10 +168,10 @@ void NoteUntestedItems(const std::vector<std::string_view>& kinds, const absl::S
   if (untested.empty() && (tested_kinds.ok() || story->moments.size() < 2)) return;
   story->has_untested_items = true;
   const auto append = [](std::string* text, std::string_view noun) { *text += noun; };
-  story->faults_note =
-      tested_kinds.ok() ? Concat("Shrinking could not remove the operations or the faults. It did not test all ",
-                                 absl::StrJoin(untested, " and ", append), ", so some may not be needed.")
-                        : "Some of these items may not be needed: shrinking has not tested each one in this run.";
+  story->faults_note = tested_kinds.ok()
+                           ? Concat("Shrinking could not remove the operations or the faults. It did not test all ",
+                                    absl::StrJoin(untested, " and ", append), ", so some may not be needed.")
+                           : "Some of these items may not be needed: shrinking has not tested each one in this run.";
 }
 
 }  // namespace gyre

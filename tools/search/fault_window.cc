@@ -44,7 +44,7 @@ std::optional<WindowBounds> FindFaultWindow(const RunConfig& config, size_t faul
       has_ended |= !run.ok();
       if (has_ended) return std::nullopt;
       // A run that ends before the moved fault says nothing about that time.
-      const Fault moved = {.at = middle, .f = config.faults[fault].f};
+      const Fault moved = {.at = middle, .f = config.faults[fault].f, .kind = {}};
       return !failure.IsIn(run->summary) && WasInjected(moved, *run->history, run->main_start);
     };
     // Most windows are narrow, so the distance grows from 1.

@@ -65,6 +65,9 @@ class BadReplies(runs.RunsTestCase):
                 self.assertEqual({finding["kind"] for finding in findings}, {kind}, findings)
                 self.assertEqual({finding["invalidates"] for finding in findings}, {not told})
                 self.assertEqual(runs.timeless(findings[0]["text"]).split("\n")[0], text)
+                if not told:
+                    summary = json.loads(self.read("store/latest/run.json"))["result"]["text"]
+                    self.assertRegex(summary, r"^n1 (?!n1)")
 
     def test_parity_forgives(self):
         done = self.gyre("test", "-w", "g-set", "--seed", "1", "--rate", "10", "--time-limit", "1", "--nodes", "n1",

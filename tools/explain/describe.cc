@@ -70,8 +70,10 @@ std::string TextOfFirstProblem(const RunConfig& config, const RunResult& result)
   if (first.finding != nullptr) {
     const std::string headline = FailureField(first.finding->facts, "headline");
     if (!headline.empty()) return Concat(first.finding->node, " failed: ", headline);
-    if (first.finding->facts.Find("cause") != nullptr) return InWords(*first.finding, WordingOf(config));
-    return Concat(first.finding->node, ": ", InWords(*first.finding, WordingOf(config)));
+    const std::string& node = first.finding->node;
+    const std::string text = InWords(*first.finding, WordingOf(config));
+    const bool names_node = first.finding->facts.Find("cause") != nullptr || text.starts_with(Concat(node, " "));
+    return names_node ? text : Concat(node, ": ", text);
   }
   const Json* workload = result.results.Find("workload");
   const Json* error = workload == nullptr ? nullptr : workload->Find("error");

@@ -376,7 +376,7 @@ constexpr Sentence kSentences[] = {
     {"answer-without-newline", Lead::kName,
      "replied to {request} without a final newline, so the reply was not sent: |{line}\n"
      "End each message with a newline, and flush stdout."},
-    {"container-ended", Lead::kName, "{exited} before it was ready."},
+    {"container-ended", Lead::kName, "{exited} before becoming ready."},
     {"container-late", Lead::kName,
      "was not ready within {limit_ns} of virtual time. It did not become healthy, or did not complete although other "
      "services wait for that. Raise --init-timeout if it needs longer."},

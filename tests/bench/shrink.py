@@ -125,6 +125,10 @@ def find(failure: Failure, project: Path, env: dict[str, str], seeds: str, count
             if done.returncode > 2:
                 print(f"{failure.name} {seed}: {done.stderr}", flush=True)
                 continue
+            # A failed start, such as that of an example without its packages, would count as readable at once.
+            if "(setup-failed)" in done.stdout:
+                print(f"{failure.name:18} does not start: see {project}/store/latest", flush=True)
+                return found
             stores[str(seed)] = str((project / "store/latest").resolve()) if done.returncode == 1 else None
             known.write_text(json.dumps(stores))
         if stores[str(seed)]:

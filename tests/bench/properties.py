@@ -26,11 +26,11 @@ def first_failure(gyre: str, bug: str, first: int, last: int, more: list[str]) -
                         "--bin", str(Path(gyre).parent / "tests/nodes/cpp-durable-raft"), "--", *(["--bug", bug] if bug != "none" else [])],
                        cwd=scratch, capture_output=True, check=False)
         runs = [json.loads(line) for line in Path(scratch, "out.jsonl").read_text().splitlines()]
-    failed = min((run for run in runs if run["valid"] is not True), key=lambda run: int(run["seed"]), default=None)
+    failed = min((run for run in runs if run["valid"] is False), key=lambda run: int(run["seed"]), default=None)
     assert failed or len(runs) == last - first + 1, "the sweep ended early"
-    if failed and failed["valid"] == "unknown":  # A short run may have too few successes.
-        print(f"{bug:22} seed {failed['seed']} is unknown: {failed['text'][:90]}")
-        return first_failure(gyre, bug, failed["seed"] + 1, last, more) if failed["seed"] < last else (None, "")
+    for run in runs:
+        if run["valid"] == "unknown":  # A short run may have too few successes.
+            print(f"{bug:22} seed {run['seed']} is unknown: {run['text'][:90]}")
     return (failed["seed"], failed["text"]) if failed else (None, "")
 
 

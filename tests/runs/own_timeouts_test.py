@@ -28,7 +28,7 @@ class FirstRuns(OwnWorkloadTestCase):
         self.gyre("replay", "--strict", status=0)
         self.assertIn("cannot be run as root", self.gyre("test", *options, "--serve-as", "root", status=1).out)
         self.write("strict.py", self.read("strict.py").replace("listener =", "sys.exit('no license')\nlistener ="), 0o755)
-        self.assertRegex(self.gyre("test", *options, status=1).out, r"(?s)before\s+it\s+was\s+ready.*no license")
+        self.assertRegex(self.gyre("test", *options, status=1).out, r"(?s)before\s+becoming\s+ready.*no license")
 
     def test_a_wrapper_gets_a_hint_about_path(self):
         os.mkdir(self.path("bin"))

@@ -146,7 +146,8 @@ class BareSweep(runs.RunsTestCase):
         self.project(FORGETFUL)
         self.gyre("sweep", "--rate", 7, status=1)
         self.project(CORRECT)
-        self.assertIn("gyre sweep default --rate 7\n", self.gyre("replay", "seeds", "--nearby", 1, status=0).out)
+        advice = self.gyre("replay", "seeds", "--nearby", 1, status=0).out
+        self.assertIn("gyre sweep default --seeds 1-500 --rate 7\n", advice)
 
     def test_standard_faults_fit_the_nodes(self):
         self.project(CORRECT)

@@ -81,6 +81,8 @@ class Judge(StackTestCase):
         fix = """echo 'args = ["--safe"]' >>gyre.toml"""
         passed = self.answer_after(fix, 0)
         self.assertEqual((passed["answer"], passed["variants"]["evidence"], passed["variants"]["fresh_seeds"]), ("passes", "strong", 8))
+        weak = self.answer_after(fix, 0, "seeds/bug.json --nearby 0")
+        self.assertIn("a note is lost", self.sh(f"{weak['variants']['sweep']} --jobs 1 --stop-after 1", 1))
         few = "seeds/bug.json --nearby 3"
         larger = self.answer_after("sed -i 's/BATCH = 3/BATCH = 4/' server.py", 1, few)
         self.assertEqual((larger["answer"], larger["variants"]["passed"]), ("still-fails", 3))

@@ -20,8 +20,10 @@ std::string NameOf(const SavedFailure& saved) { return EscapeForTerminal(NameOf(
 // A sweep with the scenario's kinds of faults. The shrinker has cut the time limit, which leaves no room for them.
 std::string SweepFor(RunConfig config) {
   constexpr Duration kShortestRun = Seconds(20);
+  constexpr char kSeeds[] = "1-500";  // a named test may have none of its own
   if (const FoundBy& by = config.found_by; !by.test.empty() && config.pack.empty()) {
-    return PrintedCommand(config, by.directory).AddGyre("sweep").Add({by.test}).Add(by.words).Text();
+    PrintedCommand command(config, by.directory);
+    return command.AddGyre("sweep").Add({by.test, "--seeds", kSeeds}).Add(by.words).Text();
   }
   for (const Fault& fault : config.faults) {
     const std::string name = NemesisOf(fault).name;
@@ -30,7 +32,7 @@ std::string SweepFor(RunConfig config) {
   }
   config.pace_changes.clear();
   config.time_limit = std::max(Seconds(config.time_limit.ns() / Seconds(1).ns()), kShortestRun);
-  return EscapeForTerminal(ShellCommand(config, "1-500"));
+  return EscapeForTerminal(ShellCommand(config, kSeeds));
 }
 
 std::string EvidenceOf(const VariantSearch& search, const RunConfig& config, bool may_be_fix) {

@@ -289,7 +289,7 @@ class FailureSearch {
     if (is_cut_short_) return "time ran out";
     if (search_.uses_proof) return saved_.fixed->is_weak ? "the recorded proof of the fix is weak" : "";
     if (seeds < FreshSeedsNeeded(config_.found_by, 1))
-      return Concat("it rests on ", Counted(seeds, "seed"), ", and gyre aims for ", needed_seeds_);
+      return Concat("it rests on ", Counted(seeds, "passing seed"), ", and gyre aims for ", needed_seeds_);
     return "";
   }
 

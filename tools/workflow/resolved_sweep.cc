@@ -23,7 +23,7 @@ absl::Status ResolveSeeds(SweepOptions* options) {
     options->seeds = {options->first_seed.value_or(1), kLastOfEndlessSweep};
   }
   if (options->seeds.has_value()) return absl::OkStatus();
-  return absl::InvalidArgumentError("Which seeds? Give a range with --seeds, for example --seeds 1-1000.");
+  return absl::InvalidArgumentError("Which seeds? Give a range such as --seeds 1-1000, or a --time-budget in seconds.");
 }
 
 // One job of an array runs only its part of the seeds.

@@ -80,7 +80,7 @@ absl::StatusOr<RealPlace> ProcessNode::MakeRealPlace(Program program, Files file
   const absl::StatusOr<std::string> directory = directories_.For(index_, files);
   if (!directory.ok()) return directory.status();
   const Relocation& relocation = config_.relocation;
-  state_->guard = std::make_shared<WriteGuard>(std::vector{*directory, PlaceOfCopy(*directory)}, spec_, relocation);
+  state_->guard = std::make_shared<WriteGuard>(*directory, files, spec_, Mounts(), relocation);
   if (files == Files::kEmpty && !DirectoryToCopy(spec_).empty()) {
     absl::StatusOr<ProjectCopy> copy = ProjectCopy::Create(spec_, relocation, *directory);
     if (!copy.ok()) return copy.status();
@@ -98,15 +98,6 @@ absl::StatusOr<RealPlace> ProcessNode::MakeRealPlace(Program program, Files file
   }
   place.working_directory = relocation.ToReal(place.working_directory);
   place.program = relocation.ToReal(std::move(program));
-  if (!spec_.command.has_value()) return place;
-  // A command can add files to its home directory, which has links to those of the real one.
-  Environment& env = place.program.env;
-  for (auto& [name, value] : env) {
-    if (name != "HOME" || value.starts_with(kNodeDirectory)) continue;
-    if (files == Files::kEmpty) LinkEntries(*state_, value, *directory);
-    value = *directory;
-  }
-  if (IsAtOrBelow("/tmp", place.working_directory)) env.emplace_back("TMPDIR", *directory);  // /tmp is read-only then
   return place;
 }
 

@@ -98,7 +98,7 @@ TEST_CASE("the program decides as the table says, in few steps") {
         const uint32_t decision = Decision(program, CallData(nr, args), &steps);
         uint32_t expected = SECCOMP_RET_ALLOW;
         if (const int error = RefusalOf(nr)) expected = SECCOMP_RET_ERRNO | static_cast<uint32_t>(error);
-        if (IsWatched(nr, args, options) || (options.virtual_pids && MayChangeFile(nr))) expected = SECCOMP_RET_TRACE;
+        if (IsWatched(nr, args, options) || (options.virtual_pids && IsGuarded(nr))) expected = SECCOMP_RET_TRACE;
         CHECK_MESSAGE(decision == expected, absl::StrCat("call ", nr, " with ", value, ", options ", bits));
         CHECK_MESSAGE(steps <= 40, nr);
       }

@@ -93,6 +93,27 @@ mkdir -p made/closed node_modules/.cache/tool "$HOME/made" && chmod 500 made
 echo output >/dev/stderr
 exec "$@"
 """
+# Uses fixed names in the temporary directories, and empties a cache.
+SCRATCH = r"""import multiprocessing, os, shutil, socket, subprocess, sys
+for top in "/tmp/", "/var/tmp/", "/dev/shm/":
+    directory = top + sys.argv[1]
+    os.mkdir(directory)
+    shutil.copy("/bin/true", directory)
+    os.symlink(directory + "/true", directory + "/link")
+    subprocess.run([directory + "/link"], check=True)
+    subprocess.run("cd .. && test -x */true", shell=True, cwd=directory, check=True)
+    with socket.create_server(directory + "/socket", family=socket.AF_UNIX):
+        socket.socket(socket.AF_UNIX).connect(directory + "/socket")
+    assert sorted(os.listdir(directory)) == ["link", "socket", "true"]
+multiprocessing.Lock()
+subprocess.run(["touch", "/dev/" + sys.argv[1]], check=False)
+cache = os.environ["APP_CACHE"]
+with open(cache + "/models/large", "r+") as file:
+    assert file.read() == "a long download\n"
+    file.write("more")
+shutil.rmtree(cache + "/models")
+assert os.listdir(cache) == []
+"""
 
 EPERM, ENOSYS = 0x00050000 | 1, 0x00050000 | 38  # SECCOMP_RET_ERRNO
 NEW_NAMESPACES = 0x7E020000                       # CLONE_NEWNS, CLONE_NEWPID, ...
@@ -289,6 +310,20 @@ class Restricted(runs.RunsTestCase):
                                     "--time-limit", "1", "--keep-files", "--", runs.built("cpp-echo")])
         self.assertEqual(sorted(os.listdir(self.path("store/latest/node-files/n1/project"))), ["made", "node_modules"])
         self.without(CONTAINER, 0, ["replay", "store/latest"])
+        assert_unchanged()
+
+    def test_each_seed_has_its_own_temporary_files_and_caches(self):
+        assert_unchanged = self.make_project()
+        cache = os.path.dirname(self.scratch) + "-cache"
+        os.makedirs(f"{cache}/models")
+        self.addCleanup(shutil.rmtree, cache)
+        self.write(f"{cache}/models/large", "a long download\n")
+        self.write("scratch.py", SCRATCH)
+        name = os.path.basename(cache) + "-file"
+        self.without(CONTAINER, 0, ["run", "--seeds", "1-4", "--jobs", "2", "--env", f"APP_CACHE={cache}", "--", "/usr/bin/python3", "scratch.py", name])
+        self.assertEqual(self.read(f"{cache}/models/large"), "a long download\n")
+        self.assertEqual([path for path in (f"/tmp/{name}", f"/var/tmp/{name}", f"/dev/shm/{name}", f"/dev/{name}") if os.path.lexists(path)], [])
+        os.remove(self.path("scratch.py"))
         assert_unchanged()
 
     def test_a_service_starts_with_the_changes_of_its_setup(self):

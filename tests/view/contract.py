@@ -21,8 +21,9 @@ OPERATIONS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "operation
 LAYOUTS = ["plain", "link-to-outside", "mount-inside", "large-file", "bytecode-cache"]
 AS_COMMAND = '{gyre} run --seed 1 --store ../store -- {program}'
 AS_SERVICE = '{gyre} test --seed 1 --store ../store --serve-as user --files . --service "app=sh -c \'{program}; sleep 99\'" --client true'
+IN_CACHE = 'env -C ../tmp APP_CACHE=$PWD {gyre} run --seed 1 --store ../store -- sh -c \'cd $APP_CACHE && {program}\''
 WAYS = {"command": (AS_COMMAND, True), "service": (AS_SERVICE, True), "command-without-namespaces": (AS_COMMAND, False),
-        "service-without-namespaces": (AS_SERVICE, False)}
+        "service-without-namespaces": (AS_SERVICE, False), "cache-without-namespaces": (IN_CACHE, False)}
 # The script becomes an ordinary user again after it has mounted or denied what needs root.
 AS_ROOT = ["unshare", "--user", "--map-root-user", "--mount", "--net", "sh", "-ec"]
 DROP_ROOT = "setpriv --ambient-caps=-all --inh-caps=-all --bounding-set=-all"
@@ -93,11 +94,13 @@ def results(layout, program, way=None):
         return lines or [output], before != state_of(top)
 
 
-def listed_differences(layout, has_namespaces):
+def listed_differences(layout, way):
     """The differences that docs/limits.md lists for this case, by their names in operations.py."""
+    template, has_namespaces = WAYS[way]
     listed = ["hard-link", "exchange", "in-use"] if has_namespaces else []
+    listed += ["copied-file", "directory-rename"] if template == IN_CACHE else []
     listed += ["mount"] if layout == "mount-inside" else []
-    return listed + (["outside"] if layout == "link-to-outside" and not has_namespaces else [])
+    return listed + (["outside"] if layout == "link-to-outside" and not has_namespaces and template != IN_CACHE else [])
 
 
 def differences(seed, avoids_listed):
@@ -105,15 +108,14 @@ def differences(seed, avoids_listed):
     layout = LAYOUTS[seed % len(LAYOUTS)]
     natively = functools.cache(lambda program: results(layout, program))
     found = []
-    for way, (_, has_namespaces) in WAYS.items():
-        avoided = listed_differences(layout, has_namespaces) if avoids_listed else []
+    for way in WAYS:
+        avoided = listed_differences(layout, way) if avoids_listed else []
         program = " ".join(["/usr/bin/python3 operations.py", str(seed), *avoided])
         native, has_changed = natively(program)
         assert has_changed and native[-1].startswith("> tree "), native
         lines, has_changed = results(layout, program, way)
         pairs = enumerate(itertools.zip_longest(native, lines[:len(native)]))
         first = next((f"operation {i}\n  natively {a}\n  in view  {b}" for i, (a, b) in pairs if a != b), None)
-        if first and os.environ.get("DBG"): open(f"/tmp/dbg-{seed}", "w").write("\n".join(native))
         if has_changed or first:
             found.append(f"seed {seed}, {layout}, {way}: {'THE REAL FILES CHANGED' if has_changed else first}")
     return found

@@ -106,13 +106,16 @@ class Operations:
 
     def keeps_identity(self, path):
         before = os.stat(path)
+        self.avoid("copied-file", True)
         os.chmod(path, stat.S_IMODE(before.st_mode))
         return os.path.samestat(before, os.stat(path))
 
     def open(self, path):
         if len(self.files) == 4:
             os.close(self.files.pop(0))
-        self.files.append(os.open(path, self.random.choice([os.O_RDONLY, os.O_RDWR, os.O_RDWR | os.O_CREAT]), 0o644))
+        flags = self.random.choice([os.O_RDONLY, os.O_RDWR, os.O_RDWR | os.O_CREAT])
+        self.avoid("copied-file", flags == os.O_RDONLY)
+        self.files.append(os.open(path, flags, 0o644))
 
     def read_open_file(self):
         return zlib.crc32(os.pread(self.draw_file(), 20000, 0))
@@ -145,6 +148,7 @@ class Operations:
         return len(systems) == 2
 
     def check_rename(self, source, target):
+        self.avoid("directory-rename", any(os.path.isdir(path) and not path.startswith(self.temporary) for path in (source, target)))
         is_across = self.check_move(source, target)
         below = [os.path.join(directory, name) for directory, subdirectories, names in os.walk(source)
                  for name in subdirectories + names] if not os.path.islink(source) else []

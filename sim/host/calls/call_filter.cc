@@ -118,7 +118,7 @@ Body BodyOf(int nr, const std::vector<CallRow>& rows, const FilterOptions& optio
     return body;
   }
   // A node without a pid namespace has no mount namespace either, so a WriteGuard checks its calls.
-  const uint32_t allowed = options.virtual_pids && MayChangeFile(number) ? SECCOMP_RET_TRACE : SECCOMP_RET_ALLOW;
+  const uint32_t allowed = options.virtual_pids && IsGuarded(number) ? SECCOMP_RET_TRACE : SECCOMP_RET_ALLOW;
   body.push_back(Decide(!rows.empty() ? allowed : SECCOMP_RET_ERRNO | ENOSYS));
   return body;
 }

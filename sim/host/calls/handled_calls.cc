@@ -183,7 +183,8 @@ void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
   desk->may_wake = ListWaiters(node, process, desk);
   desk->may_read_files = node.disk == nullptr || node.disk->fault() != DiskFault::kReadError;
   // Before Linux 6.10, the fast path's probe of a file would trigger an inotify event.
-  desk->may_search = thread.searches > 0 && !process.changed_root && !node.has_inotify && !node.sees_removed_file;
+  desk->may_search = thread.searches > 0 && !process.changed_root && !node.has_inotify && !node.sees_removed_file &&
+                     node.guard == nullptr;
   desk->may_list = node.private_files && !node.has_inotify && node.listings.empty();
   desk->has_machines_usr = HasMachinesUsr(node, process);
   desk->stdin_is_first = !process.descriptors->stdin_moved;

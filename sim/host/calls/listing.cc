@@ -24,6 +24,7 @@
 #include "absl/strings/string_view.h"
 #include "sim/base/concat.h"
 #include "sim/host/calls/call_row.h"
+#include "sim/host/calls/write_guard.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/steady_files.h"
@@ -114,7 +115,8 @@ void SealListing(Call& call) {
   struct statfs system;
   if (call.result() <= 0 || fstat(directory.get(), &status) != 0 || fstatfs(directory.get(), &system) != 0) return;
   const bool ids = system.f_type == PROC_SUPER_MAGIC && !node.pid_namespace && ListsIds(*call.thread.process, fd);
-  if (!ids && !node.private_files) return;
+  const bool has_placeholders = node.guard != nullptr && node.guard->root().Has(PathOfDescriptor(directory.get()));
+  if (!ids && !node.private_files && !has_placeholders) return;
   std::string bytes(static_cast<size_t>(call.result()), '\0');
   if (!ReadMemory(call.pid(), call.args[1], bytes.data(), bytes.size())) return;
   std::vector<Entry> entries = EntriesOf(bytes);
@@ -132,6 +134,9 @@ void SealListing(Call& call) {
   for (size_t i = 0; i < entries.size(); ++i) {
     Entry& entry = entries[i];
     if (IsPrivate(node, status)) entry.inode = FileOf(node, status.st_dev, entry.inode).number;
+    // A program then asks lstat for the type, which does not show a placeholder as a link.
+    char& type = entry.rest[offsetof(dirent64, d_type) - offsetof(dirent64, d_reclen)];
+    if (has_placeholders && type == DT_LNK) type = DT_UNKNOWN;
     if (!in_proc.empty()) entry.inode = NumberInProc(NameOfEntry(in_proc, std::string(NameOf(entry))));
     AppendEntry(entry, offsets[i], &sealed);
   }

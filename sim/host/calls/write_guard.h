@@ -1,4 +1,4 @@
-// WriteGuard: stands in for the read-only mounts of a node that has no mount namespace. The node's state owns it.
+// WriteGuard: stands in for the mounts of a node that has no mount namespace. The node's state owns it.
 // One thread: the tracer.
 #pragma once
 
@@ -6,29 +6,38 @@
 #include <string>
 #include <vector>
 
+#include "sim/host/files/mount_plan.h"
+#include "sim/host/files/private_root.h"
 #include "sim/host/tracee/call.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 
-// Whether the system call can change a file without a file descriptor that is open for writing.
-bool MayChangeFile(uint64_t nr);
+// Whether the system call takes a path, or can change a file without a file descriptor that is open for writing.
+bool IsGuarded(uint64_t nr);
 
 class WriteGuard {
  public:
-  // The node can write below the directories in `own`. `spec` and `relocation` say where the user's files are.
-  WriteGuard(std::vector<std::string> own, const NodeSpec& spec, const Relocation& relocation);
+  // `directory` is the node's own. `mounts` says which others it would have had for itself.
+  WriteGuard(const std::string& directory, Files files, const NodeSpec& spec, const MountPlan& mounts,
+             const Relocation& relocation);
 
-  // The errno with which the call must fail, or 0 if the kernel may make it. Reports the first rejected write.
+  // The errno with which the call must fail, or 0 if the kernel may make it. Replaces the paths of the node's private
+  // files in the call. Reports the first rejected write.
   int Check(Call& call);
+  const PrivateRoot& root() const { return root_; }
 
  private:
-  bool IsWritable(const std::string& path) const;
-  bool HoldsUsersFiles(const std::string& path) const;
+  struct Request;
+  struct Target;
 
-  // All paths are absolute, and have no symbolic links. The first list that contains a file decides.
+  Target FindTarget(const Call& call, const Request& request) const;
+  int CheckWrite(Call& call, const Request& request, Target* target);
+
+  // All paths are absolute, and have no symbolic links.
   std::vector<std::string> own_;
-  std::vector<std::string> users_;   // read-only
-  std::vector<std::string> shared_;  // temporary files, devices and caches
+  std::vector<std::string> users_;  // read-only, also inside a directory of `root_`
+  PrivateRoot root_;
   bool has_reported_ = false;
 };
 

@@ -182,8 +182,9 @@ std::string PathOfDescriptor(int file) {
   return length <= 0 || length == sizeof path ? "" : std::string(path, static_cast<size_t>(length));
 }
 
-bool LendBytes(Call& call, size_t i, const void* bytes, size_t size) {
-  const uint64_t at = call.thread.regs.BelowStack(size);
+bool LendBytes(Call& call, size_t i, const void* bytes, size_t size, size_t lent) {
+  constexpr size_t kAlignment = 16;  // of BelowStack
+  const uint64_t at = call.thread.regs.BelowStack(size + (lent == 0 ? 0 : lent + kAlignment));
   if (!LendAt(call, at, bytes, size)) return false;
   call.ReplaceArgument(i, at);
   return true;

@@ -39,8 +39,8 @@ std::string RealProcPath(const NodeState& node, const Process& process, int dirf
 std::string PathOfDescriptor(int file);
 
 // Until its exit the call finds these bytes in place of what argument `i` points to; they lie below the thread's stack.
-// False if there is no place for them.
-bool LendBytes(Call& call, size_t i, const void* bytes, size_t size);
+// `lent` bytes are there already. False if there is no place for them.
+bool LendBytes(Call& call, size_t i, const void* bytes, size_t size, size_t lent = 0);
 // The same with another path in place of the argument's own, over it if that is long enough.
 bool LendPath(Call& call, size_t i, const std::string& path, const std::string& other);
 

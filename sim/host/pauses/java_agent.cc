@@ -19,6 +19,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/file.h"
 #include "sim/host/arch/call_numbers.h"
+#include "sim/host/start/real_directory.h"
 #include "sim/host/tracee/start_arguments.h"
 
 namespace gyre {
@@ -47,7 +48,7 @@ bool WriteAgentJar(const std::string& path) {
 bool AddJavaAgent(const NodeState& node, Thread& thread) {
   const pid_t pid = thread.process->pid;
   if (JavaAgentJar().empty() || !IsJavaWithAgents(pid)) return false;
-  const std::string jar = absl::StrCat(node.stand_in, "-agent.jar");
+  const std::string jar = absl::StrCat(node.stand_in, kAgentSuffix);
   const std::string option = absl::StrCat("-javaagent:", jar, node.config->brief == nullptr ? "" : "=brief");
   if (!WriteAgentJar(absl::StrCat("/proc/", pid, "/root", jar))) return false;
   // The launcher may execute itself again, and a program may pass its own options to a child.

@@ -15,6 +15,8 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/check.h"
 #include "sim/base/owned_directory.h"
+#include "sim/base/project.h"
+#include "sim/host/tracee/host_config.h"
 
 namespace gyre {
 namespace {
@@ -38,8 +40,16 @@ absl::Status CannotMake(const std::string& directory, int error) {
 
 }  // namespace
 
+bool IsFileOfGyre(const std::string& path) {
+  constexpr size_t kStandInBytes = std::string_view("/tmp/.g00").size();
+  return IsAtOrBelow(path, kNodeDirectory) ||
+         (path.starts_with("/tmp/.g") && (path.size() == kStandInBytes || path.ends_with(kAgentSuffix)));
+}
+
 RealDirectories::~RealDirectories() {
-  if (lock_.valid()) RemoveContents(Place());
+  if (!lock_.valid()) return;
+  RemoveContents(Place());
+  unlink((StandIn() + kAgentSuffix).c_str());
 }
 
 std::string RealDirectories::Place() const { return absl::StrFormat("%s/%03d", parent_, number_); }

@@ -80,7 +80,7 @@ constexpr struct {
     {CLONE_NEWPID, "no pid namespace: process ids are made up, and a node sees the machine's processes in /proc"},
     {CLONE_NEWNS,
      "no mount namespace: a node's directory is a real one below /tmp/gyre-node, at another path while another gyre "
-     "runs, and all else in /tmp is shared"},
+     "runs"},
     {CLONE_NEWNET, "no network namespace: nodes reach the machine's network"},
     {CLONE_NEWIPC, "no IPC namespace: nodes share the machine's System V IPC and message queues"},
     {CLONE_NEWUTS, "no host name namespace: nodes see the machine's host name"},

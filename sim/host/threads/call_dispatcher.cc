@@ -121,7 +121,7 @@ bool CallDispatcher::IsOnlyTraced(Thread& thread, const CallRow* row) {
 
 // Returns true if the write guard rejects the call, or if the call stopped only for the guard.
 bool CallDispatcher::EndsAtGuard(Call& call) {
-  if (node_.guard == nullptr || !MayChangeFile(call.nr)) return false;
+  if (node_.guard == nullptr || !IsGuarded(call.nr)) return false;
   if (const int error = node_.guard->Check(call); error != 0) {
     call.thread.regs.SkipCall(-error);
     return true;

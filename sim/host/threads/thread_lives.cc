@@ -176,6 +176,7 @@ void OnExec(NodeState& node, Thread& thread) {
   node.by_tid[thread.tid] = &thread;
   if (node.trace != nullptr) node.trace->End(node, thread, 0, "passed");
   thread.leaving = Leaving::kNot;
+  thread.at_exit.clear();  // the memory and the registers that these actions would restore are gone
   for (const auto& other : node.threads) {
     if (other->process == &process) WakeExitFutexes(node, *other);
   }

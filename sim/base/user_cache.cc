@@ -7,7 +7,15 @@
 
 namespace gyre {
 
+static std::string& MovedUserCache() {
+  static std::string path;
+  return path;
+}
+
+void MoveUserCacheDirectory(const std::string& path) { MovedUserCache() = path; }
+
 std::string UserCacheDirectory() {
+  if (!MovedUserCache().empty()) return MovedUserCache();
   if (const char* cache = std::getenv(kUserCacheVariable); cache != nullptr && cache[0] == '/') return cache;
   const char* home = std::getenv("HOME");
   return home != nullptr && home[0] == '/' ? Concat(home, "/.cache") : "";

@@ -9,6 +9,10 @@ foreach part, part_seeds : laws_seeds
 endforeach
 test('laws_coverage', find_program('python3'),
   args: [files('laws.py'), '--check-coverage', '--seeds', laws_seeds['long'] + ',' + laws_seeds['languages']])
+foreach part, part_seeds : {'long': '1-16', 'wide': '1-300'}
+  test('laws_confinement_' + part, as_user, args: ['python3', files('confinement.py'), '--seeds', part_seeds], env: runs_env,
+    depends: gyre, suite: ['runs', part], timeout: 3600)
+endforeach
 # One history of each project. Seed 14 ends in a range.
 foreach part, part_seeds : {'long': '3,5,12,14', 'wide': '1-100'}
   test('laws_histories_' + part, as_user, args: ['python3', files('histories.py'), '--seeds', part_seeds], env: runs_env,

@@ -4,6 +4,7 @@
 import json
 import os
 import signal
+import socket
 import subprocess
 import time
 import unittest
@@ -259,24 +260,23 @@ class TheCheckout(Repository):
         # As in a build directory or a virtual environment, the script has the absolute path of the checkout.
         app, link = self.path("app"), self.path("link")
         os.symlink("app", link)
-        self.edit({"deps/build": f"#!/bin/sh\ndate >{app}/built\ndate >{link}/built\ndate >deps/link\n[ -e ../../../slow ] && touch ../../../waits && sleep 4711\ntrue\n"})
+        self.edit({"deps/build": f"#!/bin/sh\ndate >{app}/built\ndate >{link}/built\ndate >deps/link\n"})
         self.sh(f"ln -s {app}/built-too deps/link; echo work >>notes; echo staged >new; git add new; echo draft >draft")
         self.save()
         before = self.sh(STATE)
         self.assert_finds("bug")
-        self.write("slow", "")
-        for number, status in (signal.SIGINT, 130), (signal.SIGKILL, -9):
-            with subprocess.Popen([runs.GYRE, "bisect", "seeds/bug.json", "--commits"], cwd=app, env=self.env) as gyre:
-                while not os.path.exists(self.path("waits")):
+        hang = "setsid sleep 4711 & sleep 4711"
+        for number, status in (signal.SIGINT, 130), (signal.SIGTERM, 130), (signal.SIGKILL, -9):
+            with subprocess.Popen([runs.GYRE, "bisect", "seeds/bug.json", "--commits", "--prepare", hang], cwd=app, env=self.env) as gyre:
+                while len(runs.processes_of("sleep\x004711")) < 2:
                     self.assertIsNone(gyre.poll())
                     time.sleep(0.02)
                 gyre.send_signal(number)
             self.assertEqual(gyre.returncode, status)
-            os.remove(self.path("waits"))
             while runs.processes_of("sleep\x004711"):
                 time.sleep(0.02)
-        os.remove(self.path("slow"))
-        self.assertEqual(self.bisect("--time-budget 0.001", status=2)["answer"], "unfinished")
+        found = self.bisect(f"--time-budget 0.5 --prepare '{hang}'", status=2)
+        self.assertEqual((found["answer"], found["bad"], runs.processes_of("sleep\x004711")), ("unfinished", None, []))
         self.assertEqual(self.sh(STATE), before)
         self.assertEqual(os.listdir(self.path("tmp")), [])
 
@@ -296,6 +296,36 @@ class TheCheckout(Repository):
         self.save(f"{WITHOUT_NAMESPACES} gyre test --seed 1")
         printed = self.sh(f"{WITHOUT_NAMESPACES} gyre bisect seeds/bug.json --commits --nearby 1 --json")
         self.assertEqual(json.loads(printed.splitlines()[-1])["bad"]["subject"], "bug")
+        self.assertIn("gyre doctor", self.sh(f"{WITHOUT_NAMESPACES} gyre bisect seeds/bug.json --commits --prepare 'touch ~/built'", 254))
+        self.assertEqual(os.listdir(self.path("home")).count("built"), 0)
+
+    @runs.long
+    def test_a_build_that_writes_the_same_bytes_is_a_build(self):
+        self.simple_history(TEST.replace("./node.py", "./built") + 'prepare = "./build"\n', build=BUILD)
+        self.save()
+        printed = self.sh("git clone -q --depth 3 file://$PWD ../clone && cp -r seeds ../clone && cd ../clone && "
+                          "gyre bisect seeds/bug.json --commits --nearby 0 --json", 2)
+        self.assertEqual(json.loads(printed.splitlines()[-1])["answer"], "oldest")
+        self.assertIn("--unshallow", printed)
+
+    @runs.long
+    def test_a_replay_in_the_copy_keeps_its_outputs(self):
+        self.simple_history()
+        self.save()
+        self.sh("git bisect start HEAD HEAD~4 && git checkout -q main~1")
+        self.assertIn("temporary copy", self.sh("gyre replay --bisect seeds/bug.json --store kept --keep-files ../files --pcap run.pcap", 1))
+        self.sh("gyre explain kept/latest && test -d ../files -a -s run.pcap -a -s kept/.gitignore -a ! -e gyre.toml")
+
+    @runs.long
+    def test_a_test_can_write_to_its_home_and_reach_the_agents_socket(self):
+        """The checkout is below the home directory, as it usually is."""
+        self.env.update(HOME=self.scratch, SSH_AUTH_SOCK=self.path("agent"))
+        self.commit("first", {"limit.py": CORRECT, "test_limit.py": "import os\nopen(os.path.expanduser('~/log'), 'x')\n" + SUITE + NEW_CASE})
+        self.commit("bug", {"limit.py": BUG})
+        self.save(UNITTEST)
+        self.edit({"deps/connect": PYTHON + "import os, socket\nsocket.socket(socket.AF_UNIX).connect(os.environ['SSH_AUTH_SOCK'])\n"})
+        with socket.create_server(self.path("agent"), family=socket.AF_UNIX):
+            self.assert_finds("bug", "--prepare deps/connect")
 
     @runs.long
     def test_an_old_program_never_runs_for_another_commit(self):

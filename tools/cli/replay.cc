@@ -448,7 +448,12 @@ ExitStatus ReplayForGitBisect(const CommandLine<ReplayOptions>& line, const Cons
     if (absl::IsResourceExhausted(recorded.status()) || Interrupted()) return Fail(recorded.status(), console);
     if (!recorded.ok()) console.Complain(recorded.status());
     CatchInterrupts();
-    return recorded.ok() ? Replay(line, console, step->move()).RunAll(recorded) : ExitStatus::kSkip;
+    if (!recorded.ok()) return ExitStatus::kSkip;
+    const ExitStatus status = Replay(line, console, step->move()).RunAll(recorded);
+    const std::string& store = line.options.store;
+    const absl::Status kept = step->KeepOutputs(store.empty() ? DefaultStore() : store,
+                                                {store.empty() ? "" : LatestIn(store), line.options.keep_files, line.options.pcap});
+    return kept.ok() ? status : Refuse(kept, console);
   };
   const ExitStatus own = replay(TestVersion::kOwn);
   const std::optional<TestVersion> next = step->NextVersion(own);

@@ -12,8 +12,10 @@
 #include "sim/base/input_watch.h"
 #include "sim/base/project.h"
 #include "sim/base/text_file.h"
+#include "tools/base/interrupt.h"
 #include "tools/base/test_file.h"
 #include "tools/commits/commit_report.h"
+#include "tools/store/store.h"
 #include "tools/workflow/saved_test.h"
 
 namespace gyre {
@@ -53,6 +55,19 @@ absl::StatusOr<Recorded> ReadCommittedSeed(const Git& git, const std::string& co
   return RecordedOf(text.ok() ? ParseSeedFile(*text, Concat(git.directory(), "/", paths[0])) : text.status());
 }
 
+absl::Status BuildCopy(const PrivateCheckout& copy, const Preparation& preparation, const Console& console) {
+  if (preparation.command.empty()) return absl::OkStatus();
+  if (const absl::Status status = copy.CheckCanBuild(preparation); !status.ok())
+    return absl::ResourceExhaustedError(status.message());
+  const absl::StatusOr<ChildAnswer> build = copy.Build(preparation, RealDeadline::max());
+  if (!build.ok()) return build.status();
+  console.PrintLines(EscapeLines(build->output));
+  WatchInputs();
+  if (build->answer == PrivateCheckout::kBuilt) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      Concat("--prepare: ", ShellWord(preparation.command), " failed, so nothing was run."));
+}
+
 }  // namespace
 
 absl::StatusOr<BisectionStep> BisectionStep::Open(const std::string& place) {
@@ -68,33 +83,45 @@ absl::StatusOr<BisectionStep> BisectionStep::Open(const std::string& place) {
 }
 
 absl::StatusOr<Recorded> BisectionStep::SetUp(TestVersion version, bool prepares, const Console& console) {
+  if (copy_.has_value()) copy_->RemoveSupplied();
   const Git git(root_);
   const TestSupply supply = files_.has_value() ? files_->SupplyFor(git, version) : TestSupply();
   if (!git.status().ok()) return git.status();
   own_ = supply.own;
   Recorded recorded = recorded_;
-  std::string here = RealPathOf(".");
   if (!supply.links.empty() || !supply.files.empty()) {
     console.Print(DescribeSupply(supply));
     if (!copy_.has_value()) {
-      absl::StatusOr<PrivateCheckout> copy = PrivateCheckout::Create(root_, console);
-      if (!copy.ok()) return copy.status();
-      copy_ = *std::move(copy);
-      copy_->MoveEnvironment();
+      CatchInterrupts();
+      absl::StatusOr<PrivateCheckout> copy = PrivateCheckout::Create(root_, recorded.record.config, console);
+      if (!copy.ok()) return absl::ResourceExhaustedError(copy.status().message());
+      copy_.emplace(*std::move(copy));
     }
     if (absl::Status status = copy_->Supply(supply); !status.ok()) return status;
-    WatchInputs();
-    copy_->MoveRun(&recorded);
-    here = copy_->move().ToReal(here);
   }
+  if (copy_.has_value()) recorded = copy_->RunInCopy(recorded);
+  WatchInputs();
   if (ForgetMissingTest(&recorded.record.config))
     console.Print("This commit lacks the saved test, so the replay has the recorded programs and checks.\n");
   if (!prepares) return recorded;
-  absl::StatusOr<Preparation> preparation = PreparationOf(recorded.record.config, here);
+  const absl::StatusOr<Preparation> preparation = PreparationOf(recorded.record.config, move().ToReal(RealPathOf(".")));
   if (!preparation.ok()) return preparation.status();
-  if (copy_.has_value()) preparation->command = copy_->Moved(preparation->command);
-  if (absl::Status status = RunPreparation(*preparation); !status.ok()) return status;
+  const absl::Status status =
+      copy_.has_value() ? BuildCopy(*copy_, *preparation, console) : RunPreparation(*preparation);
+  if (!status.ok()) return status;
   return recorded;
+}
+
+absl::Status BisectionStep::KeepOutputs(const std::string& store, const Words& others) const {
+  if (!copy_.has_value()) return absl::OkStatus();
+  absl::Status status = copy_->Export(store + "/.gitignore", false);
+  for (const std::string& workload : ListDirectory(store).value_or(Words())) {
+    for (const std::string& name : ListDirectory(Concat(store, "/", workload)).value_or(Words())) {
+      if (IsStoredName(name)) status.Update(copy_->Export(Concat(store, "/", workload, "/", name), false));
+    }
+  }
+  for (const std::string& path : others) status.Update(copy_->Export(path, true));
+  return status;
 }
 
 std::optional<TestVersion> BisectionStep::NextVersion(ExitStatus status) const {

@@ -17,9 +17,12 @@ class BisectionStep {
   // If no file is at `place`, it is the path or the shell pattern of a committed seed file.
   static absl::StatusOr<BisectionStep> Open(const std::string& place);
 
-  // The run to replay. If the commit lacks a file, the run's paths lead to a private copy of the checkout, which lives
-  // as long as this object. With `prepares`, this function also runs the test's `prepare` command.
+  // The run to replay. If the commit lacks a file, the run uses a private copy of the checkout, which lives as long as
+  // this object. With `prepares`, this function also runs the test's `prepare` command. An error is "resource
+  // exhausted" if no other commit could be tested either.
   absl::StatusOr<Recorded> SetUp(TestVersion version, bool prepares, const Console& console);
+  // Saves the replay's new runs in `store`, and its other output files, from the view of the copy.
+  absl::Status KeepOutputs(const std::string& store, const Words& others) const;
   // The version to try after the commit's own has ended with `status`, if any.
   std::optional<TestVersion> NextVersion(ExitStatus status) const;
   // From the user's checkout to the copy. Empty if there is no copy.

@@ -1,18 +1,11 @@
 #include "tools/commits/commit_replay.h"
 
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
-#include <filesystem>
-#include <set>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "absl/strings/str_replace.h"
-#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/input_watch.h"
@@ -24,26 +17,12 @@
 #include "tools/explain/variant_text.h"
 #include "tools/run/cores.h"
 #include "tools/workflow/replay.h"
-#include "tools/workflow/saved_test.h"
 
 namespace gyre {
 namespace {
 
 constexpr uint64_t kFewVariants = 5;
 const StackOfReplay kStackOfCommit = {.needs_project = true};
-
-Words LinesOfFile(const std::string& path) {
-  return absl::StrSplit(ReadFile(path).value_or(""), absl::ByAnyChar("\r\n"), absl::SkipWhitespace());
-}
-
-// A compiler's first error says more than make's last line.
-std::string ReasonInLog(const std::string& path) {
-  const Words lines = LinesOfFile(path);
-  const auto error = std::ranges::find_if(
-      lines, [](const std::string& line) { return absl::StrContains(absl::AsciiStrToLower(line), "error"); });
-  return lines.empty() ? ""
-                       : Concat(": ", EscapeForTerminal(JoinedLines(error == lines.end() ? lines.back() : *error)));
-}
 
 uint64_t RunsOf(const VariantSearch& search) {
   return search.tried + search.pauses.runs + search.other_faults + search.fresh + (search.has_original ? 1 : 0);
@@ -63,82 +42,22 @@ class CommitReplay {
  public:
   // Both are borrowed.
   CommitReplay(const CommitJob* job, ReplayedCommit* replayed)
-      : job_(*job), result_(replayed->result), memory_(replayed->memory), error_(replayed->error) {}
+      : job_(*job), result_(replayed->result), failing_(replayed->failing), error_(replayed->error) {}
 
   // An error is the reason to skip the commit.
   absl::Status Run() {
-    const std::string here = move_.ToReal(RealPathOf("."));
-    if (chdir(here.c_str()) != 0 && chdir(root_.c_str()) != 0) return FileError("enter", root_, errno);
-    job_.checkout.MoveEnvironment();
-    const Words tracked = job_.checkout.git().Fields({"ls-files", "-z", "--recurse-submodules"});
-    tracked_.insert(tracked.begin(), tracked.end());
-    if (absl::Status status = Build(); !status.ok()) return status;
     WatchInputs();
-    if (std::ranges::any_of(memory_.failing, [&](const Json& config) { return FailsAgain(config); }))
-      return absl::OkStatus();
-    const absl::StatusOr<OpenedSeed> seed = OpenRecorded(SavedRun(), kStackOfCommit);
+    if (std::ranges::any_of(failing_, [&](const Json& config) { return FailsAgain(config); })) return absl::OkStatus();
+    const absl::StatusOr<OpenedSeed> seed = OpenRecorded(job_.recorded, kStackOfCommit);
     const absl::StatusOr<StoredRun> run = seed.ok() ? RunOnce(seed->config) : seed.status();
     return run.ok() ? Judge(*seed, *run) : run.status();
   }
 
  private:
-  Recorded SavedRun() const {
-    Recorded recorded = job_.recorded;
-    job_.checkout.MoveRun(&recorded);
-    ForgetMissingTest(&recorded.record.config);
-    return recorded;
-  }
-
   // Empty if the path is not below the root.
   std::string InCheckout(const std::string& path) const {
     const std::string normal = std::filesystem::path(path).lexically_normal();
     return normal.starts_with(root_ + "/") ? normal.substr(root_.size() + 1) : "";
-  }
-
-  Words UntrackedProgramsOf(const RunRecord& record) const {
-    std::set<std::string> paths;
-    for (const Program* program : ProgramsOf(record.config)) paths.insert(program->bin);
-    for (const auto& [path, hash] : record.manifest) paths.insert(path);
-    std::erase_if(paths, [&](const std::string& path) {
-      struct stat status = {};
-      return InCheckout(path).empty() || tracked_.contains(InCheckout(path)) || job_.files.Has(InCheckout(path)) ||
-             Project(root_).IsDependency(path) || !IsAtOrBelow(RealPathOf(path), root_) ||
-             lstat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode) || (status.st_mode & S_IXUSR) == 0;
-    });
-    return {paths.begin(), paths.end()};
-  }
-
-  // An older build may give its program another name, and the program of the previous commit must not run instead. So
-  // each build starts without the programs that the first build has made.
-  absl::Status Build() {
-    const Recorded saved = SavedRun();
-    absl::StatusOr<Preparation> preparation =
-        job_.options.prepare.empty() ? PreparationOf(saved.record.config, ".") : Preparation{".", job_.options.prepare};
-    if (!preparation.ok() || preparation->command.empty()) return preparation.status();
-    memory_.has_prepared = true;
-    const std::string typed = std::exchange(preparation->command, job_.checkout.Moved(preparation->command));
-    const Words programs = memory_.built.value_or(UntrackedProgramsOf(saved.record));
-    const auto aside = [&](size_t i) { return job_.checkout.ScratchPath(Concat("program-", i)); };
-    for (size_t i = 0; i < programs.size(); ++i) {
-      if (!tracked_.contains(InCheckout(programs[i]))) (void)std::rename(programs[i].c_str(), aside(i).c_str());
-    }
-    bool is_built = RunPreparation(*preparation).ok();
-    if (!memory_.built.has_value()) {
-      Words& built = memory_.built.emplace();
-      for (size_t i = 0; i < programs.size(); ++i) {
-        if (Exists(programs[i])) {
-          built.push_back(programs[i]);
-        } else {
-          (void)std::rename(aside(i).c_str(), programs[i].c_str());
-        }
-      }
-      // The build may need a program that it does not make.
-      if (!is_built && built.size() < programs.size() && truncate(job_.log.c_str(), 0) == 0)
-        is_built = RunPreparation(*preparation).ok();
-    }
-    if (is_built) return absl::OkStatus();
-    result_.log = EndOfLog(job_.log);
-    return absl::FailedPreconditionError(Concat("`", EscapeForTerminal(typed), "` fails", ReasonInLog(job_.log)));
   }
 
   absl::StatusOr<StoredRun> RunOnce(const RunConfig& config) {
@@ -155,17 +74,11 @@ class CommitReplay {
     return run;
   }
 
-  // Whether the file is a program in a build directory next to the checkout, or behind a link in it.
-  bool IsOutsideBuild(const std::string& path) const {
-    const std::filesystem::path file = path;
-    const std::string real = RealPathOf(path);
-    const std::string neighbors = std::filesystem::path(move_.ToShown(root_)).parent_path();
-    const std::string directory = RealPathOf(file.parent_path());
-    const bool is_behind_link = !InCheckout(path).empty() && !IsAtOrBelow(directory, root_);
-    const bool is_neighbor =
-        CanBeProject(neighbors) && IsAtOrBelow(real, neighbors) && real[neighbors.size() + 1] != '.';
-    return (is_behind_link || is_neighbor) && !Project().IsDependency(real) && !IsDirectory(real) &&
-           access(real.c_str(), X_OK) == 0;
+  // Whether a build has written the file, also with the same bytes.
+  bool IsRebuilt(const std::string& path) const {
+    std::error_code ignored;
+    return job_.builds.has_value() && (job_.builds->programs.contains(path) ||
+                                       std::filesystem::last_write_time(path, ignored) >= job_.builds->start);
   }
 
   // A library has several names, and several services may have one image.
@@ -179,20 +92,23 @@ class CommitReplay {
     for (const auto& [path, hash] : record.manifest) {
       const std::string real = RealPathOf(path);
       const std::string name = InCheckout(real);
-      if (name.empty() && move_.ToReal(real) != real && !IsDirectory(real)) {
+      if (IsDirectory(real) || absl::StrContains(real, "/__pycache__/")) continue;
+      if (job_.checkout.move().ToReal(real) != real && name.empty()) {
         error_ = Concat("The run reads ", ShellWord(real), " in your checkout, and not the copy of the commit. ",
                         "Refer to that file by a relative path, allow user namespaces (see `gyre doctor`), or use "
                         "`git bisect run gyre replay --bisect FILE`.");
       }
-      if (name.empty() && IsOutsideBuild(path)) AddUntracked({real, hash});
-      if (name.empty() || IsDirectory(real) || absl::StrContains(name, "__pycache__/")) continue;
       if (std::ranges::count(job_.supply.files, name, &FileChange::path) > 0) continue;
       const bool is_of_system = !job_.files.Has(name);
-      if (tracked_.contains(name)) {
-        if (is_of_system || job_.files.IsInput(name)) result_.read.push_back(name);
-        result_.runs_tracked_code = result_.runs_tracked_code || is_of_system;
-      } else if (is_of_system && !Project(root_).IsDependency(real)) {
-        AddUntracked({name, hash});
+      const bool is_tracked = job_.tracked.contains(real);
+      // Outside the checkout, a toolchain in a directory such as ~/.pyenv is not the project's build.
+      const bool may_be_built = !name.empty() || (access(real.c_str(), X_OK) == 0 && !IsInSystemDirectory(real) &&
+                                                  !absl::StrContains(real, "/."));
+      if (is_tracked && (is_of_system || job_.files.IsInput(name))) result_.read.push_back(name);
+      if (is_of_system && (is_tracked || IsRebuilt(real))) {
+        result_.runs_own_code = true;
+      } else if (is_of_system && may_be_built && !Project(root_).IsDependency(real)) {
+        AddUntracked({name.empty() ? real : name, hash});
       }
     }
     for (const NodeConfig& node : record.config.nodes) {
@@ -203,7 +119,7 @@ class CommitReplay {
   // REQUIRES: `run` is the last one of RunOnce.
   void MarkBad(const StoredRun& run) {
     // Otherwise a failing test, once it is supplied, would blame every commit.
-    if (!job_.supply.files.empty() && result_.read.empty() && !memory_.has_prepared) {
+    if (!job_.supply.files.empty() && result_.read.empty() && !job_.builds.has_value()) {
       result_.text = "the run uses no file of this commit";
       return;
     }
@@ -223,7 +139,7 @@ class CommitReplay {
 
   // `failing` had the failure at a commit at which the saved run passed.
   bool FailsAgain(const Json& failing) {
-    Recorded found = SavedRun();
+    Recorded found = job_.recorded;
     absl::StatusOr<RunConfig> config = ConfigFromJson(failing);
     if (!config.ok()) return false;
     config->found_by = found.record.config.found_by;
@@ -277,44 +193,29 @@ class CommitReplay {
     if (again->record.result.valid != Validity::kInvalid)
       return absl::AbortedError("a variant failed, but its replay did not");
     MarkBad(*again);
-    if (result_.mark == CommitMark::kBad)
-      memory_.failing.insert(memory_.failing.begin(), ConfigToJson(again->record.config));
+    if (result_.mark == CommitMark::kBad) failing_.insert(failing_.begin(), ConfigToJson(again->record.config));
     return absl::OkStatus();
   }
 
   const CommitJob& job_;
   CommitResult& result_;
-  CommitMemory& memory_;
+  std::vector<Json>& failing_;
   std::string& error_;
   const std::string root_ = job_.checkout.root();
-  const Relocation move_ = job_.checkout.move();
   const std::string run_directory_ = job_.checkout.ScratchPath("run");
-  std::set<std::string> tracked_;
 };
 
 }  // namespace
 
-ReplayedCommit ReplayCommit(const CommitJob& job, CommitMemory memory) {
-  ReplayedCommit replayed = {.memory = std::move(memory)};
+ReplayedCommit ReplayCommit(const CommitJob& job, std::vector<Json> failing) {
+  ReplayedCommit replayed = {.failing = std::move(failing)};
   CommitResult& result = replayed.result;
   if (const absl::Status status = CommitReplay(&job, &replayed).Run(); !status.ok())
     result.text = JoinedLines(ToStd(status.message()));
   if (!ChangedInput().empty())
     replayed.error =
         Concat(ShellWord(ChangedInput()), " changed while gyre ran, so gyre stopped. Run the command again.");
-  for (std::string* text : {&result.text, &result.log})
-    *text = absl::StrReplaceAll(*text, {{job.checkout.root() + "/", ""}, {job.checkout.root(), "."}});
   return replayed;
-}
-
-std::string EndOfLog(const std::string& path) {
-  constexpr size_t kMaxLines = 15;
-  const Words lines = LinesOfFile(path);
-  std::string text;
-  for (size_t i = lines.size() - std::min(lines.size(), kMaxLines); i < lines.size(); ++i) {
-    text += Concat("\n  ", EscapeForTerminal(lines[i]));
-  }
-  return text;
 }
 
 }  // namespace gyre

@@ -1,9 +1,10 @@
-// Builds the commit of a private checkout, and replays a saved failure there. For a child of CommitTester: it changes
-// the process's directory and environment.
+// Replays a saved failure at the commit of a private checkout. For a child of CommitTester.
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,33 +19,32 @@ struct CommitTestOptions {
   std::string prepare = {};  // empty: the test's
   std::optional<uint64_t> nearby = {};
   JobOptions pool = {};
+  RealDeadline deadline = RealDeadline::max();
 };
 
-// The state that the replay of one commit passes on to the next.
-struct CommitMemory {
-  std::optional<Words> built = {};  // the programs that `prepare` makes; nullopt: no commit has been built yet
-  std::vector<Json> failing = {};   // the configurations of the failing runs that searches have found, newest first
-  bool has_prepared = false;        // a commit had such a command
+// The results of the `prepare` commands so far.
+struct CommitBuilds {
+  std::filesystem::file_time_type start;  // of the first build
+  std::set<std::string> programs = {};    // the real paths of those that the first build has written
 };
 
 struct CommitJob {
   const PrivateCheckout& checkout;
   const TestFiles& files;
-  const Recorded& recorded;  // with the paths of the user's checkout
+  const Recorded& recorded;  // with the paths of the copy
   const CommitTestOptions& options;
   const TestSupply& supply;
+  const std::set<std::string>& tracked;  // absolute paths
+  const std::optional<CommitBuilds>& builds;
   SearchEffort effort = SearchEffort::kReplay;
-  std::string log = {};  // the file with this process's output
 };
 
 struct ReplayedCommit {
   CommitResult result = {};
-  CommitMemory memory = {};
-  std::string error = {};  // no commit can be tested
+  std::vector<Json> failing = {};  // the configurations of the failing runs that searches have found, newest first
+  std::string error = {};          // no commit can be tested
 };
-ReplayedCommit ReplayCommit(const CommitJob& job, CommitMemory memory);
-
-// The last lines of the file, each after a line break and indented.
-std::string EndOfLog(const std::string& path);
+// `failing` is that of the previous commit.
+ReplayedCommit ReplayCommit(const CommitJob& job, std::vector<Json> failing);
 
 }  // namespace gyre

@@ -27,7 +27,7 @@ std::string UnchangedInWords(const FoundCommit& found) {
 }
 
 std::string AdviceToRebuild(const FoundCommit& found) {
-  if (found.has_prepared) return "make the prepare command build it, in a directory of the checkout";
+  if (found.has_prepared) return "make the prepare command build it";
   const bool has_image = std::ranges::any_of(found.unchanged, &UntrackedInput::is_image);
   return has_image ? "mount the code in the compose file, or give a command that builds the image: "
                      "--prepare 'docker compose build'"
@@ -55,6 +55,7 @@ std::string HeadlineOf(const FoundCommit& found) {
     case CommitAnswer::kUnfinished:
       break;
   }
+  if (found.tested.empty()) return "The search ended before it had tested a commit.\n";
   return Concat("The search is incomplete. The oldest bad commit so far:\n", commit);
 }
 
@@ -278,7 +279,7 @@ Json ToJson(const FoundCommit& found) {
   const auto& change = found.test_change;
   return Json::ObjectOf(
       {{"answer", kAnswers[static_cast<size_t>(AnswerOf(range))]},
-       {"bad", CommitToJson(found, range.results.at(range.bad))},
+       {"bad", found.tested.empty() ? Json() : CommitToJson(found, range.results.at(range.bad))},
        {"suspects", EncodeFields(range.suspects)},
        {"good", std::move(good)},
        {"hunks", std::move(hunks)},

@@ -47,7 +47,7 @@ struct CommitResult {
 
   std::vector<SourceLine> lines = {};  // that the report of the failure names, by the name of their file
   Words read = {};                     // the tracked files of the system that the run read
-  bool runs_tracked_code = false;      // one of those is more than a compose file or a similar description
+  bool runs_own_code = false;          // of the commit, or from its build; a compose file does not count
   std::vector<UntrackedInput> untracked = {};
 
   Words supplied = {};  // as in TestSupply

@@ -1,21 +1,22 @@
 #include "tools/commits/commit_tester.h"
 
-#include <fcntl.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
-#include <csignal>
-#include <cstdio>
+#include <filesystem>
+#include <map>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "sim/base/scoped_fd.h"
-#include "tools/base/interrupt.h"
+#include "sim/base/project.h"
 #include "tools/base/json_fields.h"
-#include "tools/commits/commit_replay.h"
 
 namespace gyre {
 
@@ -27,47 +28,64 @@ static void ListFields(CommitResult& of, auto visit) {
   visit("mark", of.mark), visit("text", of.text), visit("log", of.log), visit("runs", of.runs);
   visit("is_confirmed", of.is_confirmed), visit("doubt", of.doubt), visit("search", of.search);
   visit("lines", of.lines), visit("read", of.read), visit("untracked", of.untracked);
-  visit("runs_tracked_code", of.runs_tracked_code);
-}
-static void ListFields(CommitMemory& of, auto visit) {
-  visit("built", of.built), visit("failing", of.failing), visit("has_prepared", of.has_prepared);
+  visit("runs_own_code", of.runs_own_code);
 }
 static void ListFields(ReplayedCommit& of, auto visit) {
-  visit("result", of.result), visit("memory", of.memory), visit("error", of.error);
+  visit("result", of.result), visit("failing", of.failing), visit("error", of.error);
 }
 
 namespace {
 
-// The child leads its own session. So a build cannot wait for the terminal, and one signal reaches all its processes.
-void DetachChild(pid_t parent, const std::string& log) {
-  setsid();
-  struct sigaction action = {};
-  action.sa_handler = [](int) { kill(0, SIGKILL); };
-  sigaction(SIGUSR2, &action, nullptr);
-  prctl(PR_SET_PDEATHSIG, SIGUSR2);
-  if (getppid() != parent) _exit(1);
-  const ScopedFd nothing(open("/dev/null", O_RDONLY | O_CLOEXEC));
-  const ScopedFd output(open(log.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, S_IRUSR | S_IWUSR));
-  dup2(nothing.get(), STDIN_FILENO);
-  dup2(output.get(), STDOUT_FILENO);
-  dup2(output.get(), STDERR_FILENO);
+namespace fs = std::filesystem;
+
+Words LinesOfLog(const std::string& log) {
+  return absl::StrSplit(log, absl::ByAnyChar("\r\n"), absl::SkipWhitespace());
 }
 
-// Returns whether the child exited with status 0.
-bool AwaitChild(pid_t child) {
-  int status = -1;
-  do {
-    if (Interrupted()) kill(-child, SIGTERM);
-  } while (waitpid(child, &status, 0) < 0 && errno == EINTR);
-  kill(-child, SIGKILL);  // a build may have left a process in the background
-  return status == 0;
+// A compiler's first error says more than make's last line.
+std::string ReasonInLog(const Words& lines) {
+  const auto error = std::ranges::find_if(
+      lines, [](const std::string& line) { return absl::StrContains(absl::AsciiStrToLower(line), "error"); });
+  return lines.empty() ? ""
+                       : Concat(": ", EscapeForTerminal(JoinedLines(error == lines.end() ? lines.back() : *error)));
+}
+
+// The last lines, each after a line break and indented.
+std::string EndOfLog(const Words& lines) {
+  constexpr size_t kMaxLines = 15;
+  std::string text;
+  for (size_t i = lines.size() - std::min(lines.size(), kMaxLines); i < lines.size(); ++i) {
+    text += Concat("\n  ", EscapeForTerminal(lines[i]));
+  }
+  return text;
+}
+
+// The executable files of the saved run that a build may make, with their modification times.
+std::map<std::string, fs::file_time_type> UntrackedProgramsOf(const CommitJob& job) {
+  Words paths;
+  for (const Program* program : ProgramsOf(job.recorded.record.config)) paths.push_back(RealPathOf(program->bin));
+  for (const auto& [path, hash] : job.recorded.record.manifest) paths.push_back(RealPathOf(path));
+  std::map<std::string, fs::file_time_type> programs;
+  for (const std::string& path : paths) {
+    std::error_code ignored;
+    if (fs::is_regular_file(path, ignored) && access(path.c_str(), W_OK | X_OK) == 0 && !job.tracked.contains(path) &&
+        !job.files.Has(fs::path(path).lexically_relative(job.checkout.root())) &&
+        !Project(job.checkout.root()).IsDependency(path)) {
+      programs[path] = fs::last_write_time(path, ignored);
+    }
+  }
+  return programs;
 }
 
 }  // namespace
 
 CommitTester::CommitTester(PrivateCheckout* checkout, const TestFiles* files, const Recorded* recorded,
                            CommitTestOptions options)
-    : checkout_(*checkout), files_(*files), recorded_(*recorded), options_(std::move(options)) {}
+    : checkout_(*checkout),
+      files_(*files),
+      recorded_(*recorded),
+      options_(std::move(options)),
+      directory_(checkout->move().ToReal(RealPathOf("."))) {}
 
 absl::StatusOr<CommitResult> CommitTester::Test(const std::string& commit, TestVersion version, SearchEffort effort) {
   absl::StatusOr<CommitResult> result = TestVersionOf(commit, version, effort);
@@ -85,33 +103,81 @@ absl::StatusOr<CommitResult> CommitTester::TestVersionOf(const std::string& comm
   if (status.ok()) status = checkout_.Supply(supply);
   if (!checkout_.git().status().ok()) return checkout_.git().status();
   if (!status.ok()) return CommitResult{.commit = commit, .text = std::string(status.message())};
+  absl::StatusOr<CommitResult> result = BuildAndReplay(supply, effort);
+  if (!result.ok()) return result;
+  result->commit = commit;
+  for (const FileChange& file : supply.files) result->supplied.push_back(file.path);
+  result->own_test = supply.own;
+  for (std::string* text : {&result->text, &result->log})
+    *text = absl::StrReplaceAll(*text, {{checkout_.root() + "/", ""}, {checkout_.root(), "."}});
+  return result;
+}
 
-  const std::string log = checkout_.ScratchPath("log");
-  const std::string answer = checkout_.ScratchPath("answer");
-  std::fflush(nullptr);
-  const pid_t parent = getpid();
-  const pid_t child = fork();
-  if (child < 0) return FileError("start", "a process", errno);
-  if (child == 0) {
-    DetachChild(parent, log);
-    const CommitJob job = {checkout_, files_, recorded_, options_, supply, effort, log};
-    _exit(WriteFileAtomically(answer, EncodeFields(ReplayCommit(job, memory_)).Dump()).ok() ? 0 : 1);
+absl::StatusOr<CommitResult> CommitTester::BuildAndReplay(const TestSupply& supply, SearchEffort effort) {
+  const std::string& root = checkout_.root();
+  if (chdir(directory_.c_str()) != 0 && chdir(root.c_str()) != 0) return FileError("enter", root, errno);
+  std::set<std::string> tracked;
+  for (const std::string& name : checkout_.git().Fields({"ls-files", "-z", "--recurse-submodules"}))
+    tracked.insert(Concat(root, "/", name));
+  const auto saved_run = [&] {
+    Recorded recorded = checkout_.RunInCopy(recorded_);
+    ForgetMissingTest(&recorded.record.config);
+    return recorded;
+  };
+  Recorded recorded = saved_run();
+  const CommitJob job = {checkout_, files_, recorded, options_, supply, tracked, builds_, effort};
+  const absl::StatusOr<Preparation> preparation =
+      options_.prepare.empty() ? PreparationOf(recorded.record.config, ".") : Preparation{".", options_.prepare};
+  if (!preparation.ok()) return CommitResult{.text = JoinedLines(ToStd(preparation.status().message()))};
+  if (absl::Status status = checkout_.CheckCanBuild(*preparation); !status.ok()) return status;
+  if (!preparation->command.empty()) {
+    const absl::StatusOr<ChildAnswer> build = Build(*preparation, job);
+    if (!build.ok()) return build.status();
+    const Words log = LinesOfLog(build->output);
+    if (build->answer != PrivateCheckout::kBuilt) {
+      return CommitResult{.text = Concat("`", EscapeForTerminal(preparation->command), "` fails", ReasonInLog(log)),
+                          .log = EndOfLog(log)};
+    }
+    recorded = saved_run();  // a new program may have another interpreter
   }
-  const bool has_answered = AwaitChild(child);
-  if (Interrupted()) return absl::CancelledError("");
+  const absl::StatusOr<ChildAnswer> child =
+      RunSupervised([&] { return EncodeFields(ReplayCommit(job, failing_)).Dump(); }, options_.deadline);
+  if (!child.ok()) return child.status();
   ReplayedCommit replayed;
-  std::string wrong;
-  if (!has_answered || !DecodeFields(ParseJson(ReadFile(answer).value_or("")).value_or(Json()), &replayed, &wrong)) {
-    return absl::InternalError(
-        Concat("gyre's own process died while it tested ", commit, ". Is the memory or TMPDIR full?", EndOfLog(log)));
+  if (std::string wrong;
+      child->answer.empty() || !DecodeFields(ParseJson(child->answer).value_or(Json()), &replayed, &wrong)) {
+    return absl::InternalError(Concat("gyre's own process died while it tested a commit. Is the memory or TMPDIR full?",
+                                      EndOfLog(LinesOfLog(child->output))));
   }
   if (!replayed.error.empty()) return absl::FailedPreconditionError(replayed.error);
-  memory_ = std::move(replayed.memory);
-  CommitResult& result = replayed.result;
-  result.commit = commit;
-  for (const FileChange& file : supply.files) result.supplied.push_back(file.path);
-  result.own_test = supply.own;
-  return std::move(result);
+  failing_ = std::move(replayed.failing);
+  return replayed.result;
+}
+
+// An older build may give its program another name, and the program of the previous commit must not run instead. So
+// each build starts without the programs that the first one has written. To make that build write them, they look
+// outdated.
+absl::StatusOr<ChildAnswer> CommitTester::Build(const Preparation& preparation, const CommitJob& job) {
+  std::error_code ignored;
+  if (builds_.has_value()) {
+    for (const std::string& path : builds_->programs) {
+      if (!job.tracked.contains(path)) unlink(path.c_str());
+    }
+    return checkout_.Build(preparation, options_.deadline);
+  }
+  builds_ = {fs::file_time_type::clock::now()};
+  const auto outdated = std::chrono::floor<std::chrono::hours>(builds_->start - std::chrono::years(30));
+  const std::map<std::string, fs::file_time_type> programs = UntrackedProgramsOf(job);
+  for (const auto& [path, time] : programs) fs::last_write_time(path, outdated, ignored);
+  absl::StatusOr<ChildAnswer> build = checkout_.Build(preparation, options_.deadline);
+  for (const auto& [path, time] : programs) {
+    if (fs::last_write_time(path, ignored) == outdated) {
+      fs::last_write_time(path, time, ignored);
+    } else {
+      builds_->programs.insert(path);
+    }
+  }
+  return build;
 }
 
 }  // namespace gyre

@@ -1,7 +1,6 @@
 #include "tools/commits/find_commit.h"
 
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 #include <iterator>
 #include <utility>
@@ -11,7 +10,6 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/project.h"
-#include "tools/base/interrupt.h"
 #include "tools/base/progress.h"
 #include "tools/commits/commit_report.h"
 #include "tools/commits/commit_search.h"
@@ -86,18 +84,17 @@ absl::StatusOr<Words> AbsolutePathsOf(const Words& test_files, const Git& git, c
 class CommitFinder {
  public:
   // All are borrowed. `uncommitted` is the private commit with the user's changes, or empty.
-  CommitFinder(const Git* git, TestFiles* files, CommitTester* tester, const CommitRequest* request,
-               std::string uncommitted, const Console* console)
-      : git_(*git),
-        files_(*files),
-        tester_(*tester),
-        request_(*request),
-        uncommitted_(std::move(uncommitted)),
-        console_(*console) {}
+  CommitFinder(const Git* git, TestFiles* files, CommitTester* tester, std::string uncommitted, const Console* console)
+      : git_(*git), files_(*files), tester_(*tester), uncommitted_(std::move(uncommitted)), console_(*console) {}
 
   absl::StatusOr<FoundCommit> Find(const TypedRange& range) {
     const absl::StatusOr<CommitResult> newest = Test(range.bad, TestVersion::kOwn, SearchEffort::kFull);
-    if (!newest.ok()) return Interrupted() ? absl::CancelledError("Interrupted.") : newest.status();
+    if (absl::IsCancelled(newest.status())) {
+      found_.range.bad = range.bad;
+      found_.guess = range.good;
+      return found_;
+    }
+    if (!newest.ok()) return newest.status();
     if (newest->mark != CommitMark::kBad) return NotBadError(*newest, found_.details[range.bad]);
     absl::Status status = Search(*newest, range.good, TestVersion::kOwn, &found_.range);
     if (status.ok()) status = LookBehindTestChange();
@@ -110,8 +107,7 @@ class CommitFinder {
     std::ranges::copy_if(newest->untracked, std::back_inserter(found_.unchanged),
                          [&](const UntrackedInput& input) { return IsInEveryRun(input); });
     const bool is_one_system = !found_.unchanged.empty() && found_.unchanged.size() == newest->untracked.size();
-    if (status.ok() && found_.range.good.empty() && !oldest.runs_tracked_code && is_one_system &&
-        found_.tested.size() > 1)
+    if (status.ok() && found_.range.good.empty() && !oldest.runs_own_code && is_one_system && found_.tested.size() > 1)
       return NotRebuiltError(found_);
     if (status.ok() && found_.range.suspects.empty() && !found_.range.good.empty())
       found_.hunks = HunksOf(git_, oldest);
@@ -122,10 +118,6 @@ class CommitFinder {
 
  private:
   absl::StatusOr<CommitResult> Test(const std::string& commit, TestVersion version, SearchEffort effort) {
-    const auto elapsed = std::chrono::nanoseconds(std::chrono::steady_clock::now() - start_).count();
-    // A continued search tests both ends of its range again, and must get further than that.
-    const bool is_late = found_.tested.size() > 2 && request_.time_budget && elapsed > request_.time_budget->ns();
-    if (Interrupted() || is_late) return absl::CancelledError("");
     Words fields = git_.Lines({"log", "-1", "--no-show-signature", "--format=a%an%nd%as%ns%s", commit});
     fields.resize(3, " ");
     const CommitDetails& details = found_.details[commit] = {fields[0].substr(1), fields[1].substr(1),
@@ -182,10 +174,8 @@ class CommitFinder {
   const Git& git_;
   TestFiles& files_;
   CommitTester& tester_;
-  const CommitRequest& request_;
   const std::string uncommitted_;
   const Console& console_;
-  const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   FoundCommit found_;
 };
 
@@ -202,7 +192,9 @@ absl::StatusOr<FoundCommit> FindCommit(const CommitRequest& request, const Conso
   const Git original(*root);
   absl::StatusOr<TypedRange> range = ReadRange(original, request.range);
   if (!range.ok()) return range.status();
-  absl::StatusOr<PrivateCheckout> checkout = PrivateCheckout::Create(*root, console);
+  const std::string head = original.CommitOf("HEAD");
+  const std::string place = RealPathOf(request.test.place);
+  absl::StatusOr<PrivateCheckout> checkout = PrivateCheckout::Create(*root, recorded->record.config, console);
   const absl::StatusOr<std::string> source = checkout.ok() ? checkout->CommitChanges() : checkout.status();
   if (!source.ok()) return source.status();
   if (range->bad.empty()) range->bad = *source;
@@ -210,10 +202,9 @@ absl::StatusOr<FoundCommit> FindCommit(const CommitRequest& request, const Conso
   if (!chosen.ok()) return chosen.status();
   TestFiles files(checkout->git(), *source, *root, *recorded, {request.test.prepare, *chosen});
   CommitTestOptions options = request.test;
-  options.place = RealPathOf(options.place);
+  options.place = checkout->RealFileOf(place);
   CommitTester tester(&*checkout, &files, &*recorded, options);
-  const std::string uncommitted = *source == original.CommitOf("HEAD") ? "" : *source;
-  return CommitFinder(&checkout->git(), &files, &tester, &request, uncommitted, &console).Find(*range);
+  return CommitFinder(&checkout->git(), &files, &tester, *source == head ? "" : *source, &console).Find(*range);
 }
 
 }  // namespace gyre

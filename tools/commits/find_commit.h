@@ -16,7 +16,6 @@ struct CommitRequest {
   CommitTestOptions test = {};
   std::string range = {};  // "GOOD..BAD", where either may be missing; or GOOD alone
   Words test_files = {};   // relative to the current directory
-  std::optional<Duration> time_budget = {};
 };
 
 struct CommitDetails {
@@ -46,7 +45,7 @@ struct FoundCommit {
 };
 
 // Prints a line for each commit. The error is "aborted" if the newest commit passes. After Ctrl-C or the time budget,
-// the range is not finished.
+// the range is not finished, and `tested` may be empty.
 absl::StatusOr<FoundCommit> FindCommit(const CommitRequest& request, const Console& console);
 
 }  // namespace gyre

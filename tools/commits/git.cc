@@ -19,8 +19,6 @@
 namespace gyre {
 namespace {
 
-std::string ContentOf(const ScopedFd& file) { return ReadFile(Concat("/proc/self/fd/", file.get())).value_or(""); }
-
 void SetUpGitProcess() {
   UnsetRepositoryVariables();
   setenv("GIT_LITERAL_PATHSPECS", "1", 1);
@@ -30,6 +28,8 @@ void SetUpGitProcess() {
 
 }  // namespace
 
+std::string ContentOf(const ScopedFd& file) { return ReadFile(Concat("/proc/self/fd/", file.get())).value_or(""); }
+
 absl::StatusOr<std::string> Git::Run(const Words& arguments, std::string_view input) const {
   const ScopedFd in(memfd_create("stdin", MFD_CLOEXEC));
   const ScopedFd out(memfd_create("stdout", MFD_CLOEXEC));
@@ -37,6 +37,10 @@ absl::StatusOr<std::string> Git::Run(const Words& arguments, std::string_view in
   if (!out.valid() || !err.valid() || pwrite(in.get(), input.data(), input.size(), 0) != std::ssize(input))
     return FileError("run", "git", errno);
   Words words = {"git", "-C", directory_};
+  for (const char* setting : {"core.fsmonitor=false", "core.hooksPath=/dev/null", "submodule.recurse=false",
+                              "user.email=gyre@localhost", "user.name=gyre"}) {
+    words.insert(words.end(), {"-c", setting});
+  }
   words.insert(words.end(), arguments.begin(), arguments.end());
   const int status = WaitForChild(StartChild(std::move(words), {.fds = {in.get(), out.get(), err.get()},
                                                                 .has_own_group = true,

@@ -8,9 +8,12 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "sim/base/scoped_fd.h"
 #include "tools/base/command_line.h"
 
 namespace gyre {
+
+inline constexpr std::string_view kSubmoduleMode = "160000";
 
 // A file that differs between two commits.
 struct FileChange {
@@ -48,6 +51,8 @@ class Git {
 
 // The root of the git checkout that has this directory.
 absl::StatusOr<std::string> RootOfCheckout(const std::string& directory);
+
+std::string ContentOf(const ScopedFd& file);
 
 // A git hook sets these environment variables. They would point any git command at the hook's repository.
 void UnsetRepositoryVariables();

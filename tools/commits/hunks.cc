@@ -7,7 +7,6 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
-#include "tools/commits/file_name.h"
 
 namespace gyre {
 namespace {
@@ -39,10 +38,13 @@ Hunk WithRelation(Hunk hunk, const CommitResult& bad) {
 std::vector<SourceLine> SourceLinesIn(const std::string& report) {
   // Markdown escapes underscores.
   const std::string text = absl::StrReplaceAll(report, {{"\\_", "_"}, {"\", line ", ":"}});
+  const auto is_in_name = [](unsigned char c) {
+    return absl::ascii_isalnum(c) || !absl::ascii_isascii(c) || c == '_' || c == '-' || c == '.';
+  };
   std::vector<SourceLine> lines;
   for (size_t colon = text.find(':'); colon != std::string::npos; colon = text.find(':', colon + 1)) {
     size_t begin = colon;
-    while (begin > 0 && IsFileNameCharacter(text[begin - 1])) --begin;
+    while (begin > 0 && is_in_name(text[begin - 1])) --begin;
     if (!absl::ascii_isdigit(static_cast<unsigned char>(text[colon + 1]))) continue;
     const SourceLine line = {text.substr(begin, colon - begin), std::strtoll(&text[colon + 1], nullptr, kDecimal)};
     if (line.file.find('.') != std::string::npos && std::ranges::count(lines, line) == 0) lines.push_back(line);

@@ -1,20 +1,28 @@
 #include "tools/commits/private_checkout.h"
 
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
-#include <unistd.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <cstdlib>
 #include <filesystem>
-#include <set>
+#include <utility>
 
-#include "absl/strings/str_join.h"
+#include "sim/base/check.h"
+#include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/project.h"
+#include "sim/host/files/mount_plan.h"
+#include "sim/host/start/capabilities.h"
+#include "sim/host/start/user_namespace.h"
 #include "tools/commits/copy_tree.h"
+#include "tools/commits/machine_view.h"
+#include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
 
 namespace gyre {
@@ -22,34 +30,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view kSubmoduleMode = "160000";
 constexpr std::string_view kExecutableMode = "100755";
 constexpr std::string_view kLinkMode = "120000";
-
-// These follow the user's settings, which the copy needs for its filters and line endings.
-constexpr char kSettings[] = R"([core]
-	bare = false
-	fsmonitor = false
-	hooksPath = /dev/null
-	sparseCheckout = false
-	splitIndex = false
-[submodule]
-	recurse = false
-[gc]
-	auto = 0
-[user]
-	name = gyre
-	email = gyre@localhost
-)";
-
-// A build may refer to "../library". The directory of the copy therefore has a link to each neighbor of the original.
-void LinkNeighbors(const fs::path& original, const fs::path& copy) {
-  if (!CanBeProject(original.parent_path().native())) return;
-  for (const std::string& name : ListDirectory(original.parent_path()).value_or(Words())) {
-    std::error_code ignored;  // the copy itself exists
-    if (!name.starts_with('.')) fs::create_symlink(original.parent_path() / name, copy.parent_path() / name, ignored);
-  }
-}
 
 // Python accepts a cached module if its source has the same size, and the same modification time in whole seconds.
 void RemovePythonCaches(const Git& git, const std::string& commit) {
@@ -59,56 +41,51 @@ void RemovePythonCaches(const Git& git, const std::string& commit) {
   }
 }
 
-}  // namespace
-
-absl::StatusOr<PrivateCheckout> PrivateCheckout::Create(const std::string& original, const Console& console) {
-  absl::StatusOr<OwnedDirectory> directory = OwnedDirectory::CreateTemporary("gyre-checkout-");
-  if (!directory.ok()) return directory.status();
-  // Docker names a Compose project, and its images, after the directory.
-  const std::string root = fs::path(RealPathOf(directory->path())) / fs::path(original).filename();
-  PrivateCheckout checkout(*std::move(directory), original);
-  const Git git(original);
-  const Words tracked = git.Fields({"ls-files", "-z", "--recurse-submodules"});
-  absl::Status status = git.status();
-  if (status.ok()) status = CopyCheckoutFiles(original, root, {tracked.begin(), tracked.end()}, console);
-  if (status.ok()) status = checkout.AddRepository(original, root);
-  if (!status.ok()) return status;
-  LinkNeighbors(original, root);
-  return checkout;
+// Makes the copied .git a repository of its own directory, with the original's commit.
+absl::Status DetachRepository(const Git& git, const std::string& head) {
+  const std::string directory = git.directory() + "/.git/";
+  for (const char* file : {"config", "config.worktree"}) {
+    for (const char* key : {"core.bare", "core.worktree"})
+      Git("/").Run({"config", "--file", directory + file, "--unset-all", key}).IgnoreError();  // fails if it is not set
+  }
+  // With --git-dir, git cannot fall back to a repository around a damaged copy.
+  return git.Run({"--git-dir=.git", "update-ref", "--no-deref", "HEAD", head}).status();
 }
 
-absl::Status PrivateCheckout::AddRepository(const std::string& original, const std::string& copy) {
-  const Git from(original);
-  const Git to(copy);
-  const fs::path theirs = fs::path(original) / from.Line({"rev-parse", "--git-common-dir"});
-  const std::string ours = copy + "/.git";
-  RemoveTree(ours);  // a submodule may have its repository there
-  to.Line({"init", "--quiet", "--template=", "--object-format=" + from.Line({"rev-parse", "--show-object-format"})});
-  to.Line({"config", "include.path", theirs / "config"});
-  if (!from.status().ok() || !to.status().ok()) return from.status().ok() ? to.status() : from.status();
-  absl::Status status = WriteFileAtomically(ours + "/config", ReadFile(ours + "/config").value_or("") + kSettings);
-  const auto write = [&](const std::string& name, const Words& lines) {
-    status.Update(
-        WriteFileAtomically(Concat(ours, "/", name), absl::StrJoin(lines, "\n") + (lines.empty() ? "" : "\n")));
-  };
-  write("objects/info/alternates", {theirs / "objects"});
-  write("HEAD", from.Lines({"rev-parse", "HEAD"}));
-  // Builds often run `git describe`.
-  write("packed-refs", from.Lines({"for-each-ref", "--format=%(objectname) %(refname)", "refs/tags", "refs/replace"}));
-  if (const absl::StatusOr<std::string> shallow = ReadFile(theirs / "shallow"); shallow.ok())
-    status.Update(WriteFileAtomically(ours + "/shallow", *shallow));
-  // Each entry is the mode, the hash, the stage, a tab and the path.
-  const Words index = from.Fields({"ls-files", "-z", "--stage"});
-  to.Line({"update-index", "-z", "--index-info"}, absl::StrJoin(index, std::string(1, '\0')));
-  status.Update(from.status());
-  status.Update(to.status());
-  repositories_.push_back(to);
-  for (const std::string& entry : index) {
-    const std::string path = "/" + entry.substr(entry.find('\t') + 1);
-    if (status.ok() && entry.starts_with(kSubmoduleMode) && Exists(Concat(original, path, "/.git")))
-      status = AddRepository(original + path, copy + path);
+}  // namespace
+
+absl::StatusOr<PrivateCheckout> PrivateCheckout::Create(const std::string& original, const RunConfig& config,
+                                                        const Console& console) {
+  UnsetRepositoryVariables();
+  PrivateCheckout checkout;
+  checkout.machine_ = ScopedFd(open("/", O_PATH | O_CLOEXEC));
+  const bool has_view = CanMountOverlays();
+  if (has_view) {
+    RememberPackageOwners();
+    // Subordinate ids can be mapped only before any other user namespace.
+    if (HasContainers(config.nodes) || HasNode(config, &NodeTraits::creates_containers)) EnterUserNamespace();
+    if (geteuid() != 0) EnterUserNamespaceAs(geteuid(), getegid());
   }
-  return status;
+  const std::string temporary = RealPathOf(CallersVariable("TMPDIR"));
+  absl::StatusOr<OwnedDirectory> directory =
+      OwnedDirectory::Create(checkout.Outside(temporary.empty() ? "/tmp" : temporary), "gyre-checkout-");
+  if (!directory.ok()) return FileError("create a directory in", temporary.empty() ? "/tmp" : temporary, errno);
+  const std::string scratch = RealPathOf(checkout.directory_.emplace(*std::move(directory)).path());
+  // Docker names a Compose project, and its images, after the directory.
+  const std::string copy = Concat(scratch, "/", has_view ? "copy" : fs::path(original).filename().string());
+  if (!has_view) checkout.move_ = {{{original, copy}}};
+  // Git sets the time of an object that it would write again, so it may see the real ones only in a view.
+  const auto heads = CopyCheckout(original, copy, has_view ? kMachineInView : "", console);
+  if (!heads.ok()) return heads.status();
+  const bool has_commands =
+      std::ranges::any_of(config.nodes, [](const NodeConfig& node) { return node.workspace.has_value(); });
+  absl::Status status = has_view ? EnterMachineView(scratch, copy, original, has_commands) : absl::OkStatus();
+  for (const auto& [path, head] : *heads) {
+    const Git& git = checkout.repositories_.emplace_back((has_view ? original : copy) + path);
+    if (status.ok()) status = DetachRepository(git, head);
+  }
+  if (!status.ok()) return status;
+  return checkout;
 }
 
 absl::StatusOr<std::string> PrivateCheckout::CommitChanges() {
@@ -125,9 +102,13 @@ absl::StatusOr<std::string> PrivateCheckout::CommitChanges() {
   return git().CommitOf("HEAD");
 }
 
-absl::Status PrivateCheckout::CheckOut(const std::string& commit) {
+void PrivateCheckout::RemoveSupplied() {
   std::for_each(supplied_.rbegin(), supplied_.rend(), RemoveTree);
   supplied_.clear();
+}
+
+absl::Status PrivateCheckout::CheckOut(const std::string& commit) {
+  RemoveSupplied();
   for (size_t i = 0; i < repositories_.size(); ++i) {
     const Git& each = repositories_[i];
     std::string wanted = commit;
@@ -135,7 +116,7 @@ absl::Status PrivateCheckout::CheckOut(const std::string& commit) {
       const fs::path path = each.directory();
       // Git answers from the repository around the submodule: the mode, "commit" and the hash.
       const std::string entry = Git(path.parent_path()).Line({"ls-tree", "HEAD", path.filename()});
-      if (!entry.starts_with(kSubmoduleMode)) continue;
+      if (!entry.starts_with(kSubmoduleMode) || RealPathOf(path) != path) continue;
       wanted = entry.substr(0, entry.find('\t'));
       wanted.erase(0, wanted.rfind(' ') + 1);
       if (!Exists(path / ".git") || each.CommitOf(wanted).empty())
@@ -148,7 +129,9 @@ absl::Status PrivateCheckout::CheckOut(const std::string& commit) {
   }
   std::erase_if(put_aside_, [](const auto& file) {
     const auto& [path, aside] = file;
-    return !Exists(path) && MakeDirectories(fs::path(path).parent_path()).ok() &&
+    const fs::path parent = fs::path(path).parent_path();
+    std::error_code ignored;
+    return !Exists(path) && fs::weakly_canonical(parent, ignored) == parent && MakeDirectories(parent).ok() &&
            std::rename(aside.c_str(), path.c_str()) == 0;
   });
   return absl::OkStatus();
@@ -201,34 +184,56 @@ absl::Status PrivateCheckout::Supply(const TestSupply& supply) {
   return absl::OkStatus();
 }
 
-std::string PrivateCheckout::Moved(const std::string& text) const {
-  return move().ToReal(Project(original_).WithRealPaths(text));
+absl::Status PrivateCheckout::CheckCanBuild(const Preparation& preparation) const {
+  if (has_view() || preparation.command.empty()) return absl::OkStatus();
+  return absl::PermissionDeniedError(
+      "This machine denies namespaces, so the prepare command of an older commit could change your real files. gyre "
+      "has built nothing. Allow namespaces (see `gyre doctor`).");
 }
 
-void PrivateCheckout::MoveEnvironment() const {
-  UnsetRepositoryVariables();
-  Words variables;
-  for (char** each = environ; *each != nullptr; ++each) variables.emplace_back(*each);
-  for (const std::string& variable : variables) {
-    const size_t equals = variable.find('=');
-    const std::string moved = Moved(variable);
-    if (equals != std::string::npos && moved != variable && !variable.starts_with("HOME="))
-      setenv(variable.substr(0, equals).c_str(), moved.substr(equals + 1).c_str(), 1);
-  }
+absl::StatusOr<ChildAnswer> PrivateCheckout::Build(const Preparation& preparation, RealDeadline deadline) const {
+  CHECK(has_view());
+  const auto build = [&] {
+    mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);  // a container may keep the outer one
+    if (geteuid() != user_) EnterUserNamespaceAs(user_, group_);
+    const pid_t shell = StartChild({"/bin/sh", "-c", preparation.command}, {.directory = preparation.directory});
+    int status = -1;
+    while (shell > 0 && wait(&status) != shell) {  // process 1 reaps the orphans too
+    }
+    return status == 0 ? kBuilt : "";
+  };
+  return RunSupervised(build, deadline, CLONE_NEWNS | CLONE_NEWPID);
 }
 
-void PrivateCheckout::MoveRun(Recorded* recorded) const {
-  recorded->store.clear();  // so that the run follows the commit's gyre.toml
-  ApplyMoves(move(), &recorded->record);
-  RunConfig& config = recorded->record.config;
+Recorded PrivateCheckout::RunInCopy(Recorded recorded) const {
+  recorded.store.clear();  // so that the run follows the commit's gyre.toml
+  if (!has_view()) ApplyMoves(move_, &recorded.record);
+  RunConfig& config = recorded.record.config;
   // As for a seed file: the kernel finds the interpreter of a standalone node.
-  if (HasNode(config, &NodeTraits::is_standalone)) return;
+  if (HasNode(config, &NodeTraits::is_standalone)) return recorded;
   std::vector<std::string> ignored;
   for (Program* program : ProgramsOf(config)) program->interpreter = InterpreterOf(program->bin, &ignored);
+  return recorded;
 }
 
-std::string PrivateCheckout::ScratchPath(const std::string& name) const {
-  return Concat(directory_.path(), "/.gyre-", name);
+absl::Status PrivateCheckout::Export(const std::string& path, bool replaces) const {
+  std::error_code error;
+  if (!has_view() || !Exists(path)) return absl::OkStatus();
+  const fs::path absolute = fs::absolute(path, error) / "";
+  const fs::path real = Outside(RealPathOf(absolute.parent_path().parent_path())) / absolute.parent_path().filename();
+  if (replaces) unlink(real.c_str());
+  if (Exists(real)) return absl::OkStatus();
+  fs::create_directories(real.parent_path(), error);
+  fs::copy(path, real, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
+  return error ? FileError("write", path, error.value()) : absl::OkStatus();
+}
+
+std::string PrivateCheckout::Outside(const std::string& path) const {
+  return Concat("/proc/self/fd/", machine_.get(), path);
+}
+
+std::string PrivateCheckout::RealFileOf(const std::string& path) const {
+  return has_view() ? kMachineInView + path : path;
 }
 
 }  // namespace gyre

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 
@@ -46,12 +45,12 @@ bool ScopedPackRoot::Enter(const std::string& root) {
   static const bool kOwnsNamespace = unshare(CLONE_NEWNS) == 0;
   if (!kOwnsNamespace) return false;
   // gyre's cache stays outside the pack.
-  if (const char* value = std::getenv(kUserCacheVariable)) cache_variable_ = value;
-  cache_ = ScopedFd(open(UserCacheDirectory().c_str(), O_PATH | O_CLOEXEC));
+  cache_path_ = UserCacheDirectory();
+  cache_ = ScopedFd(open(cache_path_.c_str(), O_PATH | O_CLOEXEC));
   directory_ = ScopedFd(open(".", O_PATH | O_CLOEXEC));
   outside_ = ScopedFd(open("/proc/thread-self/ns/mnt", O_RDONLY | O_CLOEXEC));
   if (!outside_.valid()) return false;
-  setenv(kUserCacheVariable, Concat("/proc/self/fd/", cache_.get()).c_str(), 1);
+  MoveUserCacheDirectory(Concat("/proc/self/fd/", cache_.get()));
   if (unshare(CLONE_NEWNS) != 0 || mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
       mount(root.c_str(), root.c_str(), nullptr, MS_BIND, nullptr) != 0 || chdir(root.c_str()) != 0) {
     return false;
@@ -73,11 +72,7 @@ ScopedPackRoot::~ScopedPackRoot() {
   // A thread that was started meanwhile shares the root directory, and setns refuses that.
   CHECK(unshare(CLONE_FS) == 0 && setns(outside_.get(), CLONE_NEWNS) == 0);
   (void)!fchdir(directory_.get());
-  if (cache_variable_.has_value()) {
-    setenv(kUserCacheVariable, cache_variable_->c_str(), 1);
-  } else {
-    unsetenv(kUserCacheVariable);
-  }
+  MoveUserCacheDirectory(cache_path_);
 }
 
 }  // namespace gyre

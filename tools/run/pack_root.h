@@ -36,7 +36,7 @@ class ScopedPackRoot {
   ScopedFd directory_;
   ScopedFd cache_;
   std::optional<UnwatchedDirectory> unwatched_;  // only gyre changes the files of a pack
-  std::optional<std::string> cache_variable_;
+  std::string cache_path_;                       // outside the pack
 };
 
 }  // namespace gyre

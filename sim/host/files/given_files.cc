@@ -1,6 +1,8 @@
 #include "sim/host/files/given_files.h"
 
 #include <fcntl.h>
+#include <linux/fs.h>
+#include <sys/ioctl.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
@@ -105,6 +107,7 @@ int CopyContent(const std::string& from, const std::string& to, mode_t mode) {
   if (source < 0) return errno;
   const int target = open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   ssize_t sent = target >= 0 && fchmod(target, mode) == 0 ? 1 : -1;
+  if (sent > 0 && ioctl(target, FICLONE, source) == 0) sent = 0;
   while (sent > 0 || (sent < 0 && errno == EINTR)) sent = sendfile(target, source, nullptr, 1 << 30);
   const int error = sent < 0 ? errno : 0;
   close(source);

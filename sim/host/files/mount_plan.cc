@@ -58,6 +58,12 @@ bool OwnsAllBetween(const std::string& outer, fs::path inner) {
   return true;
 }
 
+// The entries of kPackageFiles, as they were before a user namespace hid their owners.
+std::map<std::string, struct stat>& RememberedPackages() {
+  static std::map<std::string, struct stat> entries;
+  return entries;
+}
+
 class MountPlanner {
  public:
   MountPlanner() {
@@ -159,6 +165,7 @@ class MountPlanner {
         const std::string path = entry.path().string();
         struct stat status;
         if (lstat(path.c_str(), &status) != 0 || IsShown(path)) continue;
+        if (!is_pack && RememberedPackages().contains(path)) status = RememberedPackages()[path];
         const bool is_daemons = is_pack ? fs::is_empty(path, error) : status.st_uid != 0 || status.st_gid != 0;
         if (S_ISDIR(status.st_mode) && (is_daemons || directory.path != kPackageFiles)) {
           const mode_t mode = status.st_mode & 07777;
@@ -275,6 +282,13 @@ std::string JestCacheOf(fs::path project, const decltype(Program::env)& env, uin
 }  // namespace
 
 absl::Span<const PrivateDirectory> PrivateDirectories() { return kPrivateDirectories; }
+
+void RememberPackageOwners() {
+  for (const std::string& name : ListDirectory(std::string(kPackageFiles)).value_or(std::vector<std::string>())) {
+    const std::string path = absl::StrCat(std::string(kPackageFiles), "/", name);
+    lstat(path.c_str(), &RememberedPackages()[path]);
+  }
+}
 
 std::string PlaceOnVolume(const PrivateDirectory& directory) {
   std::string place(directory.path.substr(1));

@@ -34,6 +34,8 @@ struct PrivateDirectory {
   Shown shown = Shown::kNone;
 };
 absl::Span<const PrivateDirectory> PrivateDirectories();
+// Call this before entering a user namespace. There, root's directories in /var/lib look like those of daemons.
+void RememberPackageOwners();
 // The inode limit of each tmpfs that a node can write to. The default would follow the machine's memory.
 inline constexpr uint64_t kVolumeInodes = 1 << 20;
 // Where it is on the volume: "var-lib".

@@ -193,7 +193,7 @@ constexpr Row kRows[] = {
     {"CPU features", ProbeCpuFeatures, "lets programs see the same virtual CPU as on other machines",
      "programs see fewer features: a run may differ on another machine", "needs x86-64-v3 with AES, or ARMv8.1"},
     {"mount namespace", EnterMounts, "private /tmp and a read-only file system",
-     "nodes share /tmp and caches, and each start copies the project: runs are leaky", kNamespaces},
+     "runs are leaky, each start copies the project, and bisect cannot build commits", kNamespaces},
     {"mount_setattr", ProbeMountSetattr, "makes the file system read-only for nodes",
      "nodes run without any namespace", "needs Linux 5.12 and a mount namespace (see its entry)"},
     {"network namespace", ProbeNetworkNamespace, "keeps nodes off the network",
@@ -248,6 +248,8 @@ int Probe(int (*probe)()) {
 }
 
 }  // namespace
+
+bool CanMountOverlays() { return Probe(ProbeMountSetattr) == 0 && Probe(ProbeOverlay) == 0; }
 
 int ProbeSnapshots() {
   if (BatchCode().empty()) return ENOTSUP;

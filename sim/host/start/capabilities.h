@@ -16,6 +16,8 @@ struct Capability {
 };
 std::vector<Capability> ProbeCapabilities();
 
+bool CanMountOverlays();
+
 // 0 if this machine can take snapshots, or else an errno.
 int ProbeSnapshots();
 

@@ -94,11 +94,11 @@ std::string FreeRange() {
   return absl::StrCat(first, "-", first + kSubordinateIdCount - 1);
 }
 
-void MapOneId(uint32_t user, uint32_t group) {
+void MapOneId(uint32_t user, uint32_t group, uint32_t shown_user = 0, uint32_t shown_group = 0) {
   const auto write = [](const char* file, const std::string& text) { std::ofstream(file) << text << std::flush; };
   write("/proc/self/setgroups", "deny");
-  write("/proc/self/uid_map", absl::StrCat("0 ", user, " 1\n"));
-  write("/proc/self/gid_map", absl::StrCat("0 ", group, " 1\n"));
+  write("/proc/self/uid_map", absl::StrCat(shown_user, " ", user, " 1\n"));
+  write("/proc/self/gid_map", absl::StrCat(shown_group, " ", group, " 1\n"));
 }
 
 // Runs in the child. Maps the parent's ids when the parent signals `go`. Exits with the status of the program that
@@ -149,6 +149,12 @@ uint32_t AvailableIds() {
     least = std::min(least, ids);
   }
   return static_cast<uint32_t>(least);
+}
+
+void EnterUserNamespaceAs(uint32_t shown_user, uint32_t shown_group) {
+  const uint32_t user = geteuid();
+  const uint32_t group = getegid();
+  if (unshare(CLONE_NEWUSER) == 0) MapOneId(user, group, shown_user, shown_group);
 }
 
 UserNamespace EnterUserNamespace() {

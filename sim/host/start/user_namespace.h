@@ -18,6 +18,8 @@ struct UserNamespace {
 // if the machine does not allow user namespaces.
 // REQUIRES: the process has one thread.
 UserNamespace EnterUserNamespace();
+// Enters a user namespace in which the caller's ids have these numbers, and no others exist. REQUIRES: the same.
+void EnterUserNamespaceAs(uint32_t shown_user, uint32_t shown_group);
 
 // How many users and groups, from 0 on, the calling process can give to files.
 uint32_t AvailableIds();

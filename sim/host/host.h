@@ -17,6 +17,7 @@
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/source/line_report.h"
 #include "sim/host/start/capabilities.h"
+#include "sim/host/start/machine_view.h"
 #include "sim/host/start/user_namespace.h"
 #include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/logged_call.h"

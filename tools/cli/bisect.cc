@@ -318,8 +318,8 @@ ExitStatus BisectCommits(const CommandLine<BisectOptions>& line, const Console& 
   CommitRequest request = {.test = {words[0], options.prepare, options.nearby, options.search.pool},
                            .range = words.size() > 1 ? words[1] : "",
                            .test_files = options.test_files};
-  if (IsGiven(line, "time-budget"))
-    request.test.deadline = std::chrono::steady_clock::now() + std::chrono::nanoseconds(options.search.time_budget.ns());
+  const std::chrono::nanoseconds budget(options.search.time_budget.ns());
+  if (IsGiven(line, "time-budget")) request.test.deadline = std::chrono::steady_clock::now() + budget;
   const absl::StatusOr<FoundCommit> found = FindCommit(request, console);
   if (!found.ok()) return Fail(found.status(), console);
   std::string command = Concat(ProgramName(), " bisect ", ShellWord(words[0]));

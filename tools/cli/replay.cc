@@ -451,8 +451,8 @@ ExitStatus ReplayForGitBisect(const CommandLine<ReplayOptions>& line, const Cons
     if (!recorded.ok()) return ExitStatus::kSkip;
     const ExitStatus status = Replay(line, console, step->move()).RunAll(recorded);
     const std::string& store = line.options.store;
-    const absl::Status kept = step->KeepOutputs(store.empty() ? DefaultStore() : store,
-                                                {store.empty() ? "" : LatestIn(store), line.options.keep_files, line.options.pcap});
+    const Words others = {store.empty() ? "" : LatestIn(store), line.options.keep_files, line.options.pcap};
+    const absl::Status kept = step->KeepOutputs(store.empty() ? DefaultStore() : store, others);
     return kept.ok() ? status : Refuse(kept, console);
   };
   const ExitStatus own = replay(TestVersion::kOwn);

@@ -113,14 +113,15 @@ absl::StatusOr<Recorded> BisectionStep::SetUp(TestVersion version, bool prepares
 }
 
 absl::Status BisectionStep::KeepOutputs(const std::string& store, const Words& others) const {
-  if (!copy_.has_value()) return absl::OkStatus();
-  absl::Status status = copy_->Export(store + "/.gitignore", false);
+  const MachineView* const view = copy_.has_value() ? copy_->view() : nullptr;
+  if (view == nullptr) return absl::OkStatus();
+  absl::Status status = view->Export(store + "/.gitignore", false);
   for (const std::string& workload : ListDirectory(store).value_or(Words())) {
     for (const std::string& name : ListDirectory(Concat(store, "/", workload)).value_or(Words())) {
-      if (IsStoredName(name)) status.Update(copy_->Export(Concat(store, "/", workload, "/", name), false));
+      if (IsStoredName(name)) status.Update(view->Export(Concat(store, "/", workload, "/", name), false));
     }
   }
-  for (const std::string& path : others) status.Update(copy_->Export(path, true));
+  for (const std::string& path : others) status.Update(view->Export(path, true));
   return status;
 }
 

@@ -1,19 +1,14 @@
 #include "tools/commits/copy_tree.h"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <array>
-#include <cerrno>
 #include <cstdint>
 #include <filesystem>
 #include <set>
 
 #include "sim/base/concat.h"
+#include "sim/base/copy_file.h"
 #include "sim/base/file.h"
 #include "sim/base/project.h"
-#include "sim/host/files/given_files.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/progress.h"
 #include "tools/commits/git.h"
@@ -34,9 +29,7 @@ struct CopyPlan {
   // An earlier entry for `path` stays. Git writes through the links in its own directory, so the copy has none there.
   void AddFile(const std::string& source, const std::string& path, bool is_of_git) {
     Entry entry = {source};
-    if (Interrupted() || omitted_paths.contains(source) ||
-        (is_of_git ? stat : lstat)(source.c_str(), &entry.status) != 0)
-      return;
+    if (Interrupted() || source == scratch || (is_of_git ? stat : lstat)(source.c_str(), &entry.status) != 0) return;
     if (entries.try_emplace(path, entry).second && S_ISDIR(entry.status.st_mode)) AddEntries(source, path, is_of_git);
   }
 
@@ -79,7 +72,7 @@ struct CopyPlan {
   }
 
   // The builds need room too.
-  absl::Status CheckSpace(const std::string& scratch) const {
+  absl::Status CheckSpace() const {
     std::map<std::string, uint64_t> bytes;  // by the first component of the path
     uint64_t total = 0;
     for (const auto& [path, entry] : entries) {
@@ -96,8 +89,8 @@ struct CopyPlan {
                                                " MiB are free. ", kTmpdirAdvice));
   }
 
-  std::set<std::string> omitted_paths;
-  std::string machine = {};
+  std::string scratch;  // the parent of the copy; TMPDIR may be in the checkout
+  std::string machine;
   std::map<std::string, Entry> entries = {};  // by a path such as "/a/b", so a directory precedes its content
   std::map<std::string, std::string> heads = {};
   std::map<std::string, std::string> alternates = {};  // by the directory of that file
@@ -105,35 +98,14 @@ struct CopyPlan {
 
 }  // namespace
 
-int CopyEntry(const std::string& from, const struct stat& status, const std::string& to) {
-  std::error_code error;
-  if (S_ISDIR(status.st_mode)) return mkdir(to.c_str(), (status.st_mode & ACCESSPERMS) | S_IRWXU) == 0 ? 0 : errno;
-  if (S_ISLNK(status.st_mode)) std::filesystem::copy_symlink(from, to, error);
-  // A run could not read it either. Docker leaves such files in the volumes of a project.
-  if (!S_ISREG(status.st_mode) || access(from.c_str(), R_OK) != 0) return error.value();
-  if (const int failure = CopyContent(from, to, status.st_mode & ACCESSPERMS); failure != 0) return failure;
-  const std::array<timespec, 2> times = {status.st_atim, status.st_mtim};
-  return utimensat(AT_FDCWD, to.c_str(), times.data(), 0) == 0 ? 0 : errno;
-}
-
-bool CopyDirectory(const std::string& from, const std::string& to, const std::set<std::string>& omitted) {
-  CopyPlan plan = {omitted};
-  plan.AddEntries(from, to, false);
-  return std::ranges::all_of(plan.entries, [](const auto& each) {
-    errno = Interrupted() ? EINTR : CopyEntry(each.second.source, each.second.status, each.first);
-    return errno == 0;
-  });
-}
-
 absl::StatusOr<std::map<std::string, std::string>> CopyCheckout(const std::string& from, const std::string& to,
                                                                 const std::string& machine, const Console& console) {
   constexpr size_t kFilesPerProgressLine = 500;
   StatusLine progress(console);
   progress.Show("Copying the checkout");
-  const std::string scratch = std::filesystem::path(to).parent_path();
-  CopyPlan plan = {{scratch}, machine};  // TMPDIR may be in the checkout
+  CopyPlan plan = {std::filesystem::path(to).parent_path(), machine};
   absl::Status status = plan.AddRepository(from, "");
-  if (status.ok()) status = plan.CheckSpace(scratch);
+  if (status.ok()) status = plan.CheckSpace();
   if (!status.ok()) return status;
   for (size_t done = 0; const auto& [path, entry] : plan.entries) {
     if (Interrupted()) break;

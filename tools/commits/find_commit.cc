@@ -202,7 +202,7 @@ absl::StatusOr<FoundCommit> FindCommit(const CommitRequest& request, const Conso
   if (!chosen.ok()) return chosen.status();
   TestFiles files(checkout->git(), *source, *root, *recorded, {request.test.prepare, *chosen});
   CommitTestOptions options = request.test;
-  options.place = checkout->RealFileOf(place);
+  options.place = (checkout->view() == nullptr ? "" : kMachineInView) + place;  // old commits lack it
   CommitTester tester(&*checkout, &files, &*recorded, options);
   return CommitFinder(&checkout->git(), &files, &tester, *source == head ? "" : *source, &console).Find(*range);
 }

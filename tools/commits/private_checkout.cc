@@ -1,6 +1,5 @@
 #include "tools/commits/private_checkout.h"
 
-#include <fcntl.h>
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -17,12 +16,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/project.h"
-#include "sim/host/files/mount_plan.h"
-#include "sim/host/start/capabilities.h"
-#include "sim/host/start/user_namespace.h"
 #include "tools/commits/copy_tree.h"
-#include "tools/commits/machine_view.h"
-#include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
 
 namespace gyre {
@@ -58,18 +52,10 @@ absl::StatusOr<PrivateCheckout> PrivateCheckout::Create(const std::string& origi
                                                         const Console& console) {
   UnsetRepositoryVariables();
   PrivateCheckout checkout;
-  checkout.machine_ = ScopedFd(open("/", O_PATH | O_CLOEXEC));
-  const bool has_view = CanMountOverlays();
-  if (has_view) {
-    RememberPackageOwners();
-    // Subordinate ids can be mapped only before any other user namespace.
-    if (HasContainers(config.nodes) || HasNode(config, &NodeTraits::creates_containers)) EnterUserNamespace();
-    if (geteuid() != 0) EnterUserNamespaceAs(geteuid(), getegid());
-  }
-  const std::string temporary = RealPathOf(CallersVariable("TMPDIR"));
-  absl::StatusOr<OwnedDirectory> directory =
-      OwnedDirectory::Create(checkout.Outside(temporary.empty() ? "/tmp" : temporary), "gyre-checkout-");
-  if (!directory.ok()) return FileError("create a directory in", temporary.empty() ? "/tmp" : temporary, errno);
+  const bool has_view =
+      MachineView::Prepare(HasContainers(config.nodes) || HasNode(config, &NodeTraits::creates_containers));
+  absl::StatusOr<OwnedDirectory> directory = OwnedDirectory::CreateTemporary("gyre-checkout-");
+  if (!directory.ok()) return directory.status();
   const std::string scratch = RealPathOf(checkout.directory_.emplace(*std::move(directory)).path());
   // Docker names a Compose project, and its images, after the directory.
   const std::string copy = Concat(scratch, "/", has_view ? "copy" : fs::path(original).filename().string());
@@ -77,14 +63,16 @@ absl::StatusOr<PrivateCheckout> PrivateCheckout::Create(const std::string& origi
   // Git sets the time of an object that it would write again, so it may see the real ones only in a view.
   const auto heads = CopyCheckout(original, copy, has_view ? kMachineInView : "", console);
   if (!heads.ok()) return heads.status();
-  const bool has_commands =
-      std::ranges::any_of(config.nodes, [](const NodeConfig& node) { return node.workspace.has_value(); });
-  absl::Status status = has_view ? EnterMachineView(scratch, copy, original, has_commands) : absl::OkStatus();
+  if (has_view) {
+    const auto is_command = [](const NodeConfig& node) { return node.workspace.has_value(); };
+    auto view = MachineView::Enter(scratch, copy, original, std::ranges::any_of(config.nodes, is_command));
+    if (!view.ok()) return view.status();
+    checkout.view_ = *std::move(view);
+  }
   for (const auto& [path, head] : *heads) {
     const Git& git = checkout.repositories_.emplace_back((has_view ? original : copy) + path);
-    if (status.ok()) status = DetachRepository(git, head);
+    if (absl::Status status = DetachRepository(git, head); !status.ok()) return status;
   }
-  if (!status.ok()) return status;
   return checkout;
 }
 
@@ -185,14 +173,14 @@ absl::Status PrivateCheckout::Supply(const TestSupply& supply) {
 }
 
 absl::Status PrivateCheckout::CheckCanBuild(const Preparation& preparation) const {
-  if (has_view() || preparation.command.empty()) return absl::OkStatus();
+  if (view_ != nullptr || preparation.command.empty()) return absl::OkStatus();
   return absl::PermissionDeniedError(
       "This machine denies namespaces, so the prepare command of an older commit could change your real files. gyre "
       "has built nothing. Allow namespaces (see `gyre doctor`).");
 }
 
 absl::StatusOr<ChildAnswer> PrivateCheckout::Build(const Preparation& preparation, RealDeadline deadline) const {
-  CHECK(has_view());
+  CHECK(view_ != nullptr);
   const auto build = [&] {
     mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);  // a container may keep the outer one
     if (geteuid() != user_) EnterUserNamespaceAs(user_, group_);
@@ -207,33 +195,13 @@ absl::StatusOr<ChildAnswer> PrivateCheckout::Build(const Preparation& preparatio
 
 Recorded PrivateCheckout::RunInCopy(Recorded recorded) const {
   recorded.store.clear();  // so that the run follows the commit's gyre.toml
-  if (!has_view()) ApplyMoves(move_, &recorded.record);
+  if (view_ == nullptr) ApplyMoves(move_, &recorded.record);
   RunConfig& config = recorded.record.config;
   // As for a seed file: the kernel finds the interpreter of a standalone node.
   if (HasNode(config, &NodeTraits::is_standalone)) return recorded;
   std::vector<std::string> ignored;
   for (Program* program : ProgramsOf(config)) program->interpreter = InterpreterOf(program->bin, &ignored);
   return recorded;
-}
-
-absl::Status PrivateCheckout::Export(const std::string& path, bool replaces) const {
-  std::error_code error;
-  if (!has_view() || !Exists(path)) return absl::OkStatus();
-  const fs::path absolute = fs::absolute(path, error) / "";
-  const fs::path real = Outside(RealPathOf(absolute.parent_path().parent_path())) / absolute.parent_path().filename();
-  if (replaces) unlink(real.c_str());
-  if (Exists(real)) return absl::OkStatus();
-  fs::create_directories(real.parent_path(), error);
-  fs::copy(path, real, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
-  return error ? FileError("write", path, error.value()) : absl::OkStatus();
-}
-
-std::string PrivateCheckout::Outside(const std::string& path) const {
-  return Concat("/proc/self/fd/", machine_.get(), path);
-}
-
-std::string PrivateCheckout::RealFileOf(const std::string& path) const {
-  return has_view() ? kMachineInView + path : path;
 }
 
 }  // namespace gyre

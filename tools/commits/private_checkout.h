@@ -1,20 +1,21 @@
 // PrivateCheckout: a temporary copy of the user's checkout, in which gyre can check out and build any commit. Its
 // repositories are copies too. One thread.
 //
-// With namespaces, the process enters a view (machine_view.h) that has the copy at the checkout's own path. Without
-// them the copy is at another path, nodes have their write guard, and nothing can be built.
+// With namespaces, the process enters a MachineView that has the copy at the checkout's own
+// path. Without them the copy is at another path, nodes have their write guard, and nothing can be built.
 #pragma once
 
 #include <unistd.h>
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "sim/base/owned_directory.h"
-#include "sim/host/tracee/relocation.h"
+#include "sim/host/host.h"
 #include "tools/base/console.h"
 #include "tools/commits/git.h"
 #include "tools/commits/supervised_child.h"
@@ -43,28 +44,23 @@ class PrivateCheckout {
   absl::StatusOr<ChildAnswer> Build(const Preparation& preparation, RealDeadline deadline) const;
   // The run with the files of the copy. Call it after Supply, because it looks for the programs' interpreters.
   Recorded RunInCopy(Recorded recorded) const;
-  // Copies a file or a directory of the view to the same path of the machine, if there is a view.
-  absl::Status Export(const std::string& path, bool replaces) const;
 
   const Git& git() const { return repositories_[0]; }
   const std::string& root() const { return git().directory(); }
   // From the original to the copy. Empty in a view.
   const Relocation& move() const { return move_; }
-  // The path at which this process finds the unchanged file.
-  std::string RealFileOf(const std::string& path) const;
+  const MachineView* view() const { return view_.get(); }  // nullptr: the machine denies namespaces
   // A path for a temporary file, which git and the builds ignore.
   std::string ScratchPath(const std::string& name) const { return root() + "/.git/gyre-" + name; }
 
  private:
   PrivateCheckout() = default;
 
-  bool has_view() const { return move_.directories.empty(); }
-  std::string Outside(const std::string& path) const;
   void PutAsideUntracked(const Git& git, const std::string& commit);
   absl::Status MakeRoomFor(const std::string& path);
 
-  ScopedFd machine_;                         // the real root directory; it outlives `directory_`, whose path uses it
   std::optional<OwnedDirectory> directory_;  // has the copy, and the changes to the view
+  std::unique_ptr<MachineView> view_;        // ends before that directory is removed
   Relocation move_;
   uid_t user_ = geteuid();  // outside the view
   gid_t group_ = getegid();

@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -13,7 +14,6 @@
 
 #include "sim/base/file.h"
 #include "sim/base/scoped_fd.h"
-#include "sim/host/start/stub.h"
 #include "tools/base/interrupt.h"
 #include "tools/commits/git.h"
 
@@ -42,7 +42,8 @@ absl::StatusOr<ChildAnswer> RunSupervised(absl::FunctionRef<std::string()> step,
   const ScopedFd answer(memfd_create("answer", MFD_CLOEXEC));
   const ScopedFd output(memfd_create("output", MFD_CLOEXEC));
   std::fflush(nullptr);
-  const pid_t child = namespaces == 0 ? fork() : ForkInto(namespaces);
+  const pid_t child =
+      namespaces == 0 ? fork() : static_cast<pid_t>(syscall(SYS_clone, namespaces | SIGCHLD, 0, 0, 0, 0));
   if (child < 0) return FileError("start", "a process", errno);
   if (child == 0) {
     DetachChild(output);

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "sim/base/concat.h"
+#include "sim/base/copy_file.h"
 #include "sim/base/file.h"
 #include "sim/base/owned_directory.h"
 #include "sim/base/project.h"

@@ -1,9 +1,6 @@
 #include "sim/host/files/given_files.h"
 
 #include <fcntl.h>
-#include <linux/fs.h>
-#include <sys/ioctl.h>
-#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -15,6 +12,7 @@
 #include <vector>
 
 #include "sim/base/concat.h"
+#include "sim/base/copy_file.h"
 #include "sim/base/file.h"
 #include "sim/base/owned_directory.h"
 #include "sim/base/scoped_fd.h"
@@ -100,20 +98,6 @@ bool Create(const std::string& path, mode_t mode, std::string_view content) {
 }
 
 }  // namespace
-
-// std::filesystem::copy_file would report a full disk as EIO.
-int CopyContent(const std::string& from, const std::string& to, mode_t mode) {
-  const int source = open(from.c_str(), O_RDONLY | O_CLOEXEC);
-  if (source < 0) return errno;
-  const int target = open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-  ssize_t sent = target >= 0 && fchmod(target, mode) == 0 ? 1 : -1;
-  if (sent > 0 && ioctl(target, FICLONE, source) == 0) sent = 0;
-  while (sent > 0 || (sent < 0 && errno == EINTR)) sent = sendfile(target, source, nullptr, 1 << 30);
-  const int error = sent < 0 ? errno : 0;
-  close(source);
-  if (target >= 0) close(target);
-  return error;
-}
 
 absl::Status ExtractArchive(std::string_view archive, const std::string& home, const std::string& view) {
   for (ArchiveHeader header = {}; !archive.empty(); archive.remove_prefix(header.content_bytes)) {

@@ -15,8 +15,6 @@ absl::Status CopyGivenFiles(NodeState& node, const std::string& directory);
 // Links each entry of the user's directory `from`, which may be empty. The node cannot write through these links,
 // because its mounts or its WriteGuard make their targets read-only.
 void LinkEntries(const NodeState& node, const std::string& from, const std::string& to);
-// Creates `to`. Returns an errno, or 0.
-int CopyContent(const std::string& from, const std::string& to, mode_t mode);
 
 // The files, directories and symbolic links below `directory`, with their modes, for NodeSpec::first_files. An archive
 // only lives in memory, so its format may change. `directory` may be the upper layer of an overlay. Archives can be

@@ -1,20 +1,18 @@
 #include "sim/host/files/private_root.h"
 
-#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <filesystem>
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "sim/base/copy_file.h"
 #include "sim/base/file.h"
 #include "sim/base/project.h"
-#include "sim/host/files/given_files.h"
-#include "sim/host/start/real_directory.h"
+#include "sim/host/tracee/copy_paths.h"
 
 namespace gyre {
 
@@ -85,19 +83,11 @@ int PrivateRoot::ReplacePlaceholder(const std::string& path, uint64_t max_bytes)
   if (!S_ISLNK(status.st_mode) && access(path.c_str(), R_OK) != 0) return errno;
   const std::string own = directory_ + path;
   unlink(own.c_str());
-  std::error_code error;
-  if (S_ISLNK(status.st_mode)) std::filesystem::copy_symlink(path, own, error);
-  if (S_ISREG(status.st_mode))
-    error.assign(CopyContent(path, own, status.st_mode & ACCESSPERMS), std::system_category());
-  if (S_ISDIR(status.st_mode)) {
-    if (mkdir(own.c_str(), (status.st_mode & ACCESSPERMS) | S_IRWXU) != 0) return errno;
-    for (const std::string& name : ListDirectory(path).value_or(std::vector<std::string>())) {
-      if (!error) std::filesystem::create_symlink(Concat(path, "/", name), Concat(own, "/", name), error);
-    }
+  if (const int error = CopyEntry(path, status, own); error != 0 || !S_ISDIR(status.st_mode)) return error;
+  for (const std::string& name : ListDirectory(path).value_or(std::vector<std::string>())) {
+    if (symlink(Concat(path, "/", name).c_str(), Concat(own, "/", name).c_str()) != 0) return errno;
   }
-  const std::array<timespec, 2> times = {status.st_atim, status.st_mtim};
-  utimensat(AT_FDCWD, own.c_str(), times.data(), AT_SYMLINK_NOFOLLOW);
-  return error.value();
+  return 0;
 }
 
 }  // namespace gyre

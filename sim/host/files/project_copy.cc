@@ -11,6 +11,7 @@
 
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/copy_file.h"
 #include "sim/base/file.h"
 #include "sim/base/owned_directory.h"
 #include "sim/base/project.h"

@@ -19,7 +19,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/file.h"
 #include "sim/host/arch/call_numbers.h"
-#include "sim/host/start/real_directory.h"
+#include "sim/host/tracee/copy_paths.h"
 #include "sim/host/tracee/start_arguments.h"
 
 namespace gyre {

@@ -15,8 +15,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/check.h"
 #include "sim/base/owned_directory.h"
-#include "sim/base/project.h"
-#include "sim/host/tracee/host_config.h"
+#include "sim/host/tracee/copy_paths.h"
 
 namespace gyre {
 namespace {
@@ -39,12 +38,6 @@ absl::Status CannotMake(const std::string& directory, int error) {
 }
 
 }  // namespace
-
-bool IsFileOfGyre(const std::string& path) {
-  constexpr size_t kStandInBytes = std::string_view("/tmp/.g00").size();
-  return IsAtOrBelow(path, kNodeDirectory) ||
-         (path.starts_with("/tmp/.g") && (path.size() == kStandInBytes || path.ends_with(kAgentSuffix)));
-}
 
 RealDirectories::~RealDirectories() {
   if (!lock_.valid()) return;

@@ -15,11 +15,6 @@
 
 namespace gyre {
 
-// The Java agent's file has the name of the StandIn, with this suffix.
-inline constexpr char kAgentSuffix[] = "-agent.jar";
-// Whether the path is in the directories of all nodes, or is a StandIn or a Java agent.
-bool IsFileOfGyre(const std::string& path);
-
 class RealDirectories {
  public:
   // `parent`: kNodeDirectory, but for tests.

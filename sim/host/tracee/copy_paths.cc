@@ -25,4 +25,10 @@ std::string WithOriginalPaths(std::string text) {
   return text;
 }
 
+bool IsFileOfGyre(const std::string& path) {
+  constexpr size_t kStandInBytes = std::string_view("/tmp/.g00").size();
+  return IsAtOrBelow(path, kNodeDirectory) ||
+         (path.starts_with("/tmp/.g") && (path.size() == kStandInBytes || path.ends_with(kAgentSuffix)));
+}
+
 }  // namespace gyre

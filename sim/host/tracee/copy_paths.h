@@ -13,4 +13,9 @@ std::string PlaceOfCopy(const std::string& node_directory);
 // Replaces each path in a node's copy with the path of the original.
 std::string WithOriginalPaths(std::string text);
 
+// The Java agent's file has the name of NodeFiles::stand_in, and this suffix.
+inline constexpr char kAgentSuffix[] = "-agent.jar";
+// Whether the path is in the directories of all nodes, or is such a stand-in or agent.
+bool IsFileOfGyre(const std::string& path);
+
 }  // namespace gyre

@@ -6,10 +6,11 @@
 // Nodes put their own overlays on the project and on the home directory. So the copy is an opaque directory in the
 // upper layer, and not a mount below that home. Linux stacks only two overlays, and a container's root is the first.
 // There the copy is a mount, and the home directory is copied too.
-#include "tools/commits/machine_view.h"
+#include "sim/host/start/machine_view.h"
 
 #include <fcntl.h>
 #include <linux/magic.h>
+#include <sched.h>
 #include <sys/mount.h>
 #include <sys/syscall.h>
 #include <sys/vfs.h>
@@ -19,21 +20,24 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdint>
+#include <cstdlib>
 #include <filesystem>
 #include <map>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/copy_file.h"
 #include "sim/base/file.h"
 #include "sim/base/mounts.h"
 #include "sim/base/project.h"
 #include "sim/base/scoped_fd.h"
 #include "sim/base/user_cache.h"
+#include "sim/host/files/mount_plan.h"
+#include "sim/host/start/capabilities.h"
 #include "sim/host/start/mounts.h"
 #include "sim/host/start/user_namespace.h"
-#include "tools/commits/copy_tree.h"
-#include "tools/resolve/environment.h"
 
 namespace gyre {
 namespace {
@@ -49,7 +53,7 @@ class ViewBuilder {
   // Sets errno if it returns false.
   bool Enter(bool has_commands) {
     FindWritable("");
-    std::string home = has_commands ? RealPathOf(CallersVariable("HOME")) : "";
+    std::string home = has_commands ? home_ : "";
     if (!home.empty() && HasMountBelow(home)) home += "/.cache";  // as in PlanMounts
     const bool copies_home = IsOnOverlay(home) && !HasMountBelow(home) && !IsAtOrBelow(home, checkout_);
     if (mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 || chdir(scratch_.c_str()) != 0) return false;
@@ -84,16 +88,15 @@ class ViewBuilder {
 
   void FindWritable(const std::string& path) {
     constexpr int kSearchedDepth = 3;  // as in /mnt/data/me
-    const auto leads_to = [&](const char* wanted) {
-      return wanted != nullptr && IsAtOrBelow(RealPathOf(wanted), path);
-    };
-    const bool is_on_way = leads_to(checkout_.c_str()) || leads_to(scratch_.c_str()) || leads_to("/dev/shm") ||
-                           leads_to(std::getenv("HOME"));
+    const bool is_on_way = IsAtOrBelow(checkout_, path) || IsAtOrBelow(scratch_, path) || IsAtOrBelow(home_, path) ||
+                           IsAtOrBelow(kMachineInView, path);
     // An overlay would disconnect the sockets and devices in these directories.
     const bool is_special = path == "/dev" || path == "/proc" || path == "/run" || path == "/sys";
     const bool is_writable = !is_special && access((path + "/").c_str(), W_OK) == 0;
-    if (path == checkout_ || (is_writable && !(writable_[path] = HasMountBelow(path)))) return;
-    if (!is_writable && !is_on_way && (is_special || std::ranges::count(path, '/') >= kSearchedDepth)) return;
+    if (path == checkout_) return;
+    if (is_writable) writable_[path] = HasMountBelow(path);
+    const bool is_near = !is_special && std::ranges::count(path, '/') < kSearchedDepth;
+    if (is_writable ? !writable_[path] : !is_on_way && !is_near) return;
     std::error_code error;
     for (fs::directory_iterator at(path + "/", error); !error && at != fs::directory_iterator(); at.increment(error)) {
       if (std::error_code ignored; !at->is_symlink(ignored) && at->is_directory(ignored)) FindWritable(at->path());
@@ -111,7 +114,7 @@ class ViewBuilder {
     constexpr off_t kMaxCopiedBytes = 1 << 20;
     const std::string layer = MakeLayer("disk", path);
     if (mount(layer.c_str(), ("root" + path).c_str(), nullptr, MS_BIND, nullptr) != 0) return false;
-    for (const std::string& name : ListDirectory("machine" + path).value_or(Words())) {
+    for (const std::string& name : ListDirectory("machine" + path).value_or(std::vector<std::string>())) {
       const std::string from = Concat("machine", path, "/", name);
       const std::string to = Concat("root", path, "/", name);
       struct stat status = {};
@@ -127,8 +130,8 @@ class ViewBuilder {
     const std::string layer = MakeLayer("disk", home);
     const bool has_copy = IsAtOrBelow(checkout_, home);
     shows_copy_ = shows_copy_ || has_copy;
-    return CopyDirectory(home, layer, {cache_, checkout_, scratch_}) &&
-           (!has_copy || rename(copy_.c_str(), (layer + checkout_.substr(home.size())).c_str()) == 0) &&
+    errno = CopyEntries(home, layer, {cache_, checkout_, scratch_});
+    return errno == 0 && (!has_copy || rename(copy_.c_str(), (layer + checkout_.substr(home.size())).c_str()) == 0) &&
            mount(layer.c_str(), ("root" + home).c_str(), nullptr, MS_BIND, nullptr) == 0;
   }
 
@@ -153,6 +156,7 @@ class ViewBuilder {
   const std::string scratch_;
   std::string copy_;
   const std::string checkout_;
+  const std::string home_ = RealPathOf(std::getenv("HOME") == nullptr ? "" : std::getenv("HOME"));
   const std::string cache_ = RealPathOf(MakeOwnCache());
   std::map<std::string, bool> writable_;  // whether the directory has a mount below it
   int layers_ = 0;
@@ -174,14 +178,46 @@ void LinkSockets() {
 
 }  // namespace
 
-absl::Status EnterMachineView(const std::string& scratch, const std::string& copy, const std::string& checkout,
-                              bool has_commands) {
-  const std::string here = RealPathOf(".");
-  if (unshare(CLONE_NEWNS) != 0 || !ViewBuilder(scratch, copy, checkout).Enter(has_commands) ||
-      chdir(here.c_str()) != 0)
+bool MachineView::Prepare(bool needs_all_ids) {
+  if (!CanMountOverlays()) return false;
+  RememberPackageOwners();
+  // Subordinate ids can be mapped only before any other user namespace.
+  if (needs_all_ids) EnterUserNamespace();
+  if (geteuid() != 0) EnterUserNamespaceAs(geteuid(), getegid());
+  return true;
+}
+
+absl::StatusOr<std::unique_ptr<MachineView>> MachineView::Enter(const std::string& scratch, const std::string& copy,
+                                                                const std::string& checkout, bool has_commands) {
+  std::unique_ptr<MachineView> view(new MachineView);
+  view->directory_ = RealPathOf(".");
+  view->root_ = ScopedFd(open("/", O_PATH | O_CLOEXEC));
+  // Only a namespace that this user owns can be entered again.
+  if (unshare(CLONE_NEWNS) == 0) view->outside_ = ScopedFd(open("/proc/thread-self/ns/mnt", O_RDONLY | O_CLOEXEC));
+  if (!view->outside_.valid() || unshare(CLONE_NEWNS) != 0 ||
+      !ViewBuilder(scratch, copy, checkout).Enter(has_commands) || chdir(view->directory_.c_str()) != 0) {
     return FileError("mount a private copy of", checkout, errno);
+  }
   LinkSockets();
-  return absl::OkStatus();
+  return view;
+}
+
+MachineView::~MachineView() {
+  // A thread that was started meanwhile shares the root directory, and setns refuses that.
+  if (unshare(CLONE_FS) == 0 && setns(outside_.get(), CLONE_NEWNS) == 0) MoveUserCacheDirectory("");
+  (void)!chdir(directory_.c_str());
+}
+
+absl::Status MachineView::Export(const std::string& path, bool replaces) const {
+  if (!Exists(path)) return absl::OkStatus();
+  std::error_code error;
+  const fs::path absolute = (fs::absolute(path, error) / "").parent_path();  // without a final slash
+  const fs::path real = Concat("/proc/self/fd/", root_.get(), RealPathOf(absolute.parent_path())) / absolute.filename();
+  if (replaces) unlink(real.c_str());
+  if (Exists(real)) return absl::OkStatus();
+  fs::create_directories(real.parent_path(), error);
+  fs::copy(absolute, real, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
+  return error ? FileError("write", path, error.value()) : absl::OkStatus();
 }
 
 }  // namespace gyre

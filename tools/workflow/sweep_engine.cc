@@ -11,6 +11,7 @@
 #include <span>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "sim/base/check.h"
@@ -52,6 +53,8 @@ class Elsewhere {
     std::error_code error;
     std::filesystem::create_directories(directory_, error);
     if (error) return absl::UnavailableError(Concat("cannot create ", directory_, ": ", error.message()));
+    // The script has the values of secrets, which the parts must not keep.
+    const absl::Cleanup remove_script = [this] { unlink(Script().c_str()); };
     if (absl::Status status = WriteScript(); !status.ok()) return status;
     absl::StatusOr<std::vector<uint64_t>> open = Gather();
     for (uint64_t attempt = 0; open.ok() && !open->empty() && attempt < kAttempts; ++attempt) {

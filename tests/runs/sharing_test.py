@@ -100,7 +100,9 @@ class Sharing(runs.RunsTestCase):
                 secrets = self.plant(seed)
                 self.sh(f"gyre run --seed 1 --env API_TOKEN -- ./test.sh; gyre pack store/latest {seed}.pack && "
                         f"gyre save store/latest {seed}.json --nearby 0")
-                self.assertEqual([secret for secret in secrets if secret[2:12].encode() not in self.content("store/latest/node-logs/test.log")], [])
+                # The log masks only the last one, which gyre knows.
+                self.assertEqual([secret for secret in secrets if secret[2:12].encode() not in self.content("store/latest/node-logs/test.log")],
+                                 secrets[-1:])
                 for name in f"{seed}.pack", f"{seed}.json":
                     self.assert_lacks(name, secrets)
                     self.assertIn("error: broken", self.sh(f"gyre replay {name}", status=1))
@@ -175,7 +177,7 @@ class Sharing(runs.RunsTestCase):
         printed = self.sh("""gyre run --seeds 1-1 --time-budget 0.001 -- sh -c 'echo "bad $0"; exit 1' "a '$API_TOKEN" """, status=1)
         command = printed.partition("Reproduce it:")[2].splitlines()[0]
         self.assertNotIn("invented", command)
-        self.assertIn("bad a 'invented-token-4711", self.sh(command, status=1))
+        self.assertIn("bad a '" + "*" * len(self.env["API_TOKEN"]), self.sh(command, status=1))
         self.sh("gyre pack store/latest quoted.pack")
         self.assert_lacks("quoted.pack", ["invented"])
         self.sh("""gyre run --seed 1 -- false "$API_TOKEN"; gyre pack store/latest a.pack && gyre save store/latest a.json""")
@@ -191,6 +193,42 @@ class Sharing(runs.RunsTestCase):
         for name in "a.pack", "a.json":
             self.assert_lacks(name, [self.env["API_TOKEN"]])
             self.assertIn('"still-fails"', self.sh(f"gyre replay {name} --json", status=1))
+
+    def test_an_inherited_connection_string_is_needed_only_if_the_failure_reads_it(self):
+        self.env["DB_URL"] = "jdbc:postgresql://db/shop?password=Invented55Word"
+        self.track("test.sh", '#!/bin/sh\necho "error: ${DB_URL#*=}"; case $1$DB_URL in any*|jdbc*) exit 1; esac\n')
+        self.sh("gyre run --seed 1 -- ./test.sh; gyre save store/latest needs.json --nearby 0")
+        self.sh("gyre run --seed 1 -- ./test.sh any; gyre save store/latest any.json --nearby 0")
+        self.assertNotIn("Invented55", self.sh("gyre replay any.json --store store", status=1))
+        self.sh("grep -r Invented55 store *.json", status=1)
+        del self.env["DB_URL"]
+        self.sh("gyre replay store/latest", status=1)
+        self.sh("gyre replay any.json", status=1)
+        self.assertIn("needs DB_URL", self.sh("gyre replay needs.json", status=254))
+
+    def test_a_stored_history_keeps_two_secrets_apart(self):
+        self.env |= {"A_TOKEN": "Invented55First", "B_TOKEN": "Invented55Other"}
+        self.track("ids.py", """#!/usr/bin/python3 -BS
+import json, os, sys
+ids = [os.environ["A_TOKEN"], os.environ["B_TOKEN"], 0]
+for count, message in enumerate(map(json.loads, sys.stdin)):
+    body = {"type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"], "id": ids.pop() if ids else count}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+""")
+        self.sh("gyre test -w unique-ids --bin ./ids.py --node-count 1 --time-limit 1 --rate 10 --env A_TOKEN --env B_TOKEN")
+        self.assertIn(b'"***(2)"', self.content("store/latest/history.jsonl"))
+        self.sh("gyre check store/latest")
+
+    def test_a_seed_file_of_a_release_that_masked_less(self):
+        self.env["DB_URL"] = "postgres://app:InventedPlumWord@db"
+        self.track("test.sh", '#!/bin/sh\nword=${DB_URL#*app:}; echo "error: bad ${word%@*}"; case $word in I*) exit 1; esac\n')
+        self.sh("gyre run --seed 1 --env DB_URL -- ./test.sh; gyre save store/latest a.json --nearby 0")
+        seed = self.content("a.json").decode()
+        # An earlier release wrote the first checksum, which is that of "error: bad InventedPlumWord".
+        self.track("test.sh", self.content("test.sh").decode().replace("word=", "echo edited; word="))
+        for checksum, answer in ("#86c", "still-fails"), ("#000", "fails-differently"):
+            self.write("shop/a.json", re.sub(r'(?<="checksum":) ?"#\w{3}"', f'"{checksum}"', seed))
+            self.assertIn(f'"{answer}"', self.sh("gyre replay a.json --nearby 0 --json || true"))
 
     def test_only_the_committed_content_is_shareable(self):
         self.sh("mkdir -p node_modules/app")

@@ -9,6 +9,7 @@
 #include "tests/wire/sample_conversations.h"
 #include "tools/secrets/detection.h"
 #include "tools/secrets/masking.h"
+#include "tools/secrets/value_masker.h"
 #include "tools/wire/postgresql_values.h"
 #include "tools/wire/sql_comments.h"
 
@@ -83,8 +84,42 @@ TEST_CASE("known values are masked wherever they are") {
   CHECK(masker.Mask(&text));
   CHECK(text == "*** x*** short 1234567890 invented-");
   CHECK_FALSE(masker.Mask(&text));
-  CHECK(masker.MaskInPlace(&in_place));
+  CHECK(masker.Mask(&in_place, MaskStyle::kSameLength));
   CHECK(in_place == "*********** x********** short 1234567890 invented-");
+}
+
+TEST_CASE("a secret is masked in its escaped forms and its parts") {
+  struct Row {
+    const char *secret, *text, *masked;
+  };
+  const Row rows[] = {
+      {R"(In"ven/ted\7 é)", R"(a In\"ven\/ted\\7 \u00e9 b)", "a *** b"},
+      {R"(In"ven/ted 7)", R"(a In\\\"ven/ted 7 b In%22ven%2fted+7)", "a *** b ***"},
+      {"Invented55LongWord", "cut: Invented55L... ed55LongWord, Invented", "cut: ***... ***, Invented"},
+      {"development-key", "development, development-k", "development, ***"},
+      {"postgres://app:Invented%2F55@localhost/db", "postgres://app:Invented%2F55@localhost/db", "***"},
+      {"postgres://app:Invented%2F55@localhost/db", "Invented/55 at localhost/db", "*** at localhost/db"},
+      {"jdbc:mysql://db?password=Invented55&ssl=true", "jdbc:mysql://db Invented55", "jdbc:mysql://db ***"},
+      {"Server=db;Password=Invented55;Encrypt=true", "Invented55;Encrypt=true", "***;Encrypt=true"},
+      {"https://localhost:8080/Invented55", "https://localhost:8080/a Invented55", "https://localhost:8080/a ***"},
+      {"-----A\nInvented55First\nInvented55Other\n", "Invented55Other", "***"},
+      {"Invented55", "100% \\u12 \\x \\", "100% \\u12 \\x \\"},
+  };
+  for (const Row& row : rows) {
+    ValueMasker masker;
+    masker.AddSecret(row.secret);
+    std::string text = row.text;
+    masker.Mask(&text);
+    CHECK(text == row.masked);
+  }
+}
+
+TEST_CASE("masks can keep values apart") {
+  ValueMasker masker;
+  for (const char* secret : {"Invented55First", "Invented55Other", "signature"}) masker.AddSecret(secret);
+  Json json = *ParseJson(R"({"signature": ["Invented55First", "Invented55Other", "Invented55Oth", "signature"]})");
+  CHECK(masker.Mask(&json, MaskStyle::kDistinct));
+  CHECK(json.Dump() == R"json({"signature":["***","***(2)","***(2:13)","***(3)"]})json");
 }
 
 TEST_CASE("credentials are masked") {

@@ -15,7 +15,7 @@
 #include "tools/run/docker_run.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
-#include "tools/run/secrets.h"
+#include "tools/run/run_mask.h"
 #include "tools/run/summary.h"
 #include "tools/search/cause/delivery_gap.h"
 
@@ -92,7 +92,12 @@ void Describe(const RunConfig& config, const std::string& directory, RunResult* 
   const Wording wording = WordingOf(config);
   const CheckOptions options = CheckOptionsOf(config);
   // Checkers quote errors from the history, so they must see the final texts.
-  if (WordExceptions(wording, &result->simulation.history)) CheckResult(config, result);
+  History& history = result->simulation.history;
+  if (WordExceptions(wording, result->real_history.has_value() ? &*result->real_history : &history)) {
+    if (result->real_history.has_value()) history = *result->real_history;
+    CheckResult(config, result);
+    RunMask(&config).Mask(result);
+  }
   if (!directory.empty()) AddCauseFromJournal(config, directory, result);
   if (result->doubt.has_value()) {
     Json workload = *result->results.Find("workload");
@@ -111,7 +116,6 @@ void Describe(const RunConfig& config, const std::string& directory, RunResult* 
     if (!IsWarningOfPass(finding) || (result->valid != Validity::kValid && !is_reply)) continue;
     std::string text = InWords(finding, wording);
     if (is_reply) text = Concat(InOneLine(text), " The reply was ", finding.facts.Find("received")->AsString());
-    MaskerOf(config.secrets).Mask(&text);
     result->simulation.coverage.warnings.try_emplace(is_reply ? kMalformedReply : finding.kind,
                                                      Shortened(InOneLine(text), kLineColumns));
   }

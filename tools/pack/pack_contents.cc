@@ -14,6 +14,7 @@
 #include "sim/host/host.h"
 #include "tools/pack/shareable_files.h"
 #include "tools/secrets/detection.h"
+#include "tools/secrets/masking.h"
 #include "tools/store/seed_paths.h"
 
 namespace gyre {

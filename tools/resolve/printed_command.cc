@@ -11,6 +11,7 @@
 #include "tools/base/program_name.h"
 #include "tools/resolve/node_command.h"
 #include "tools/resolve/provenance.h"
+#include "tools/secrets/masking.h"
 
 namespace gyre {
 namespace {
@@ -44,7 +45,7 @@ PrintedCommand::PrintedCommand(const RunConfig& config, std::string directory)
       variables_ += Concat(EscapeForTerminal(variable.substr(0, equals + 1)), Quoted(variable.substr(equals + 1)), " ");
   }
   for (const Secret& secret : secrets_) {
-    if (!typed.compose.empty() && secret.file.empty())
+    if (!typed.compose.empty() && secret.file.empty() && secret.inherited_size == 0)
       variables_ += EscapeForTerminal(Concat(secret.name, "=\"${", secret.name, ":?}\" "));
   }
 }

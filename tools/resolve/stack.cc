@@ -19,6 +19,7 @@
 #include "tools/run/containers.h"
 #include "tools/run/docker_run.h"
 #include "tools/secrets/detection.h"
+#include "tools/secrets/masking.h"
 
 namespace gyre {
 namespace {
@@ -70,7 +71,7 @@ void RecordInputs(const ComposeCluster& cluster, RunConfig* config) {
   std::set<std::string> variables;
   std::set<std::string> files(cluster.files.begin(), cluster.files.end());
   for (const auto& [name, value, source, file] : cluster.variables) {
-    if (value.has_value() && (LooksSecret(name, *value) || IsMountedSecret(cluster, *value))) {
+    if (value.has_value() && (LooksSecret(name, *value) || HasPassword(*value) || IsMountedSecret(cluster, *value))) {
       const auto is_this = [&name = name, &value = value](const Secret& known) {
         return known.name == name && known.value == *value;
       };

@@ -2,11 +2,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/run/config.h"
 #include "tools/run/config_fields.h"
+#include "tools/secrets/detection.h"
 
 namespace gyre {
 namespace {
@@ -94,20 +96,30 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
 void AddCallersSecrets(RunConfig* config) {
   for (Secret& secret : CallersSecrets()) {
     const std::string quoted = Json(secret.value).Dump();
-    if (ConfigToJson(*config).Dump().find(quoted.substr(1, quoted.size() - 2)) == std::string::npos) continue;
-    const auto is_known = [&](const Secret& known) { return known.value == secret.value; };
-    if (std::ranges::none_of(config->secrets, is_known)) config->secrets.push_back(std::move(secret));
+    const std::string value = quoted.substr(1, quoted.size() - 2);
+    std::string text = ConfigToJson(*config).Dump();
+    if (text.find(value) == std::string::npos || std::ranges::count(config->secrets, secret.value, &Secret::value) > 0)
+      continue;
+    // Commands do not inherit a variable that looks secret.
+    absl::StrReplaceAll({{Json(Concat(secret.name, "=", secret.value)).Dump(), ""}}, &text);
+    if (!LooksSecret(secret.name, secret.value) && text.find(value) == std::string::npos)
+      secret.inherited_size = secret.value.size();
+    config->secrets.push_back(std::move(secret));
   }
 }
 
 absl::StatusOr<RunConfig> WithSecrets(const RunConfig& stored) {
-  if (stored.secrets.empty()) return stored;
   absl::StatusOr<std::vector<Secret>> secrets = FindSecrets(stored.secrets);
   if (!secrets.ok()) return secrets.status();
-  Json json = ConfigToJson(stored);
-  RevealSecrets(*secrets, &json);
-  absl::StatusOr<RunConfig> config = ConfigFromJson(json);
-  if (config.ok()) config->secrets = *std::move(secrets);
+  absl::StatusOr<RunConfig> config = stored;
+  if (!secrets->empty()) {
+    Json json = ConfigToJson(stored);
+    RevealSecrets(*secrets, &json);
+    config = ConfigFromJson(json);
+  }
+  if (!config.ok()) return config;
+  config->secrets = *std::move(secrets);
+  AddCallersSecrets(&*config);  // the commands of a seed file inherit today's variables
   return config;
 }
 

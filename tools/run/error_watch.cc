@@ -7,7 +7,6 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/run/first_problem.h"
-#include "tools/run/secrets.h"
 
 namespace gyre {
 namespace {
@@ -70,10 +69,7 @@ ErrorsSeen ErrorWatch::Report(const RunConfig& config, const SimulationResult& s
     best = ErrorRankOf(line.text);
     errors.logged = Concat(config.nodes[line.node].name, " logged: ", line.text);
   }
-  for (std::string* text : {&errors.first, &errors.logged}) {
-    MaskerOf(config.secrets).Mask(text);
-    *text = Shortened(*text, kErrorColumns);
-  }
+  for (std::string* text : {&errors.first, &errors.logged}) *text = Shortened(*text, kErrorColumns);
   return errors;
 }
 

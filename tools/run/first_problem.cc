@@ -10,28 +10,26 @@
 #include "sim/test_output/runners.h"
 #include "tools/base/console.h"
 #include "tools/run/crash.h"
+#include "tools/secrets/masking.h"
 
 namespace gyre {
 namespace {
 
 constexpr size_t kSiteColumns = 200;
 
-// The only way to read the text of a problem, so that no step sees a secret.
-class MaskedFacts {
+// A missing text is empty.
+class ProblemTexts {
  public:
-  MaskedFacts(const Json* facts, const ValueMasker* secrets) : facts_(facts), secrets_(secrets) {}
+  explicit ProblemTexts(const Json* facts) : facts_(facts) {}
 
   std::string operator[](std::string_view name) const {
     const Json* fact = facts_ == nullptr ? nullptr : facts_->Find(name);
-    std::string text = fact != nullptr && fact->is_string() ? fact->AsString() : "";
-    secrets_->Mask(&text);
-    return text;
+    return fact != nullptr && fact->is_string() ? fact->AsString() : "";
   }
-  MaskedFacts Part(std::string_view name) const { return {facts_->Find(name), secrets_}; }
+  ProblemTexts Part(std::string_view name) const { return ProblemTexts(facts_->Find(name)); }
 
  private:
   const Json* facts_;
-  const ValueMasker* secrets_;
 };
 
 // Numbers are pids, lines of a trace or addresses, and differ between two crashes at one place.
@@ -49,7 +47,7 @@ std::string MessageOfCrash(const std::string& how, std::string_view line) {
 }
 
 // `facts` are those of a TestFailure.
-void AddFailedTest(const MaskedFacts& facts, Failure* failure) {
+void AddFailedTest(const ProblemTexts& facts, Failure* failure) {
   failure->test = facts["test"];
   failure->listed_test = facts["listed"];
   const auto after_test = [&](const std::string& text) {
@@ -61,7 +59,7 @@ void AddFailedTest(const MaskedFacts& facts, Failure* failure) {
   failure->message = has_secret ? test_output::MaskValues(headline) : after_test(facts["identity"]);
 }
 
-Failure FailureOfAnomaly(const Anomaly& anomaly, const MaskedFacts& facts) {
+Failure FailureOfAnomaly(const Anomaly& anomaly, const ProblemTexts& facts) {
   Failure failure = {.anomaly = anomaly.kind, .subject = anomaly.subject};
   if (anomaly.kind == "invariant-violated") {
     failure.place = facts["where"];
@@ -79,8 +77,8 @@ Failure FailureOfAnomaly(const Anomaly& anomaly, const MaskedFacts& facts) {
 }
 
 // An outage is named by its cause, or else by the clients' last error and the faults.
-Failure FailureOfOutage(const RunFinding& finding, const MaskedFacts& facts) {
-  const MaskedFacts cause = facts.Part("cause");
+Failure FailureOfOutage(const RunFinding& finding, const ProblemTexts& facts) {
+  const ProblemTexts cause = facts.Part("cause");
   const std::string detail = cause["what"].empty() ? facts["error"] : cause["error"] + cause["name"];
   const std::string name = !cause["what"].empty() ? cause["what"] : detail.empty() ? facts["what"] : "";
   Failure failure = {.anomaly = finding.kind, .place = Shortened(cause["function"], kSiteColumns)};
@@ -90,7 +88,7 @@ Failure FailureOfOutage(const RunFinding& finding, const MaskedFacts& facts) {
   return failure;
 }
 
-Failure FailureOfFinding(const RunFinding& finding, const MaskedFacts& facts) {
+Failure FailureOfFinding(const RunFinding& finding, const ProblemTexts& facts) {
   if (finding.kind == kNoRecovery) return FailureOfOutage(finding, facts);
   Failure failure = {finding.kind};
   if (finding.kind == "assertion") failure.message = Shortened(facts["message"], kSiteColumns);
@@ -161,14 +159,14 @@ FirstProblem FirstProblemOf(const RunResult& result) {
   return {};
 }
 
-Failure FailureOf(const RunResult& result, const ValueMasker& secrets) {
+Failure FailureOf(const RunResult& result) {
   const FirstProblem first = FirstProblemOf(result);
   if (first.ended_early) return {std::string(ToString(result.simulation.reason))};
   if (first.anomaly == nullptr && first.finding == nullptr) {
     return {result.valid == Validity::kValid ? "" : std::string(ToString(result.valid))};
   }
-  Failure failure = first.anomaly != nullptr ? FailureOfAnomaly(*first.anomaly, {&first.anomaly->witness, &secrets})
-                                             : FailureOfFinding(*first.finding, {&first.finding->facts, &secrets});
+  Failure failure = first.anomaly != nullptr ? FailureOfAnomaly(*first.anomaly, ProblemTexts(&first.anomaly->witness))
+                                             : FailureOfFinding(*first.finding, ProblemTexts(&first.finding->facts));
   if (const CodeEvent* crash = FatalCrashOf(result);
       crash != nullptr && first.finding != nullptr && failure.place.empty()) {
     if (const CodeFrame* frame = FrameOfCrash(*crash)) failure.place = Shortened(frame->line.function, kSiteColumns);
@@ -177,6 +175,7 @@ Failure FailureOf(const RunResult& result, const ValueMasker& secrets) {
   for (const AssertionSeen& seen : result.simulation.coverage.assertions) {
     if (!failure.events.empty() && seen.kind == kRequiredLabel && seen.met) failure.labels.push_back(seen.message);
   }
+  failure.real_checksum = result.real_checksum;
   failure.witness = WitnessStepsOf(result.simulation.history, OperationsOfFailure(result));
   return failure;
 }

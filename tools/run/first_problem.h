@@ -17,7 +17,7 @@ struct FirstProblem {
 };
 FirstProblem FirstProblemOf(const RunResult& result);
 
-Failure FailureOf(const RunResult& result, const ValueMasker& secrets);
+Failure FailureOf(const RunResult& result);
 
 // The positions in the history of the operations that an anomaly's witness names, ascending.
 std::vector<int64_t> NamedOperations(const Json& witness);

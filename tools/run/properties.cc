@@ -16,6 +16,7 @@
 #include "tools/base/console.h"
 #include "tools/run/pack_root.h"
 #include "tools/run/workload_program.h"
+#include "tools/secrets/masking.h"
 #include "workloads/program_check.h"
 #include "workloads/program_script.h"
 
@@ -279,11 +280,10 @@ absl::StatusOr<std::vector<AssertionSeen>> PropertyRun::Labels(const History& hi
         Concat("The run has more than ", kMaxLabels, " different labels, such as ", Quoted(Json(labels.begin()->first)),
                ". Leave ids and values out of a label.")));
   }
-  const ValueMasker masker = recorder_.has_value() ? recorder_->masker() : MaskerOf(config_.secrets);
   std::vector<AssertionSeen> seen;
   for (auto& [name, label] : labels) {
     seen.push_back({label.kind.empty() ? kLabel : label.kind, name, "", label.met});
-    masker.Mask(&seen.back().message);
+    if (recorder_.has_value()) recorder_->masker().Mask(&seen.back().message);
   }
   return seen;
 }

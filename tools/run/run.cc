@@ -29,6 +29,7 @@
 #include "tools/run/properties.h"
 #include "tools/run/run_files.h"
 #include "tools/run/run_host.h"
+#include "tools/run/run_mask.h"
 #include "tools/run/run_script.h"
 #include "tools/run/serve.h"
 #include "tools/run/service_setup.h"
@@ -347,7 +348,7 @@ void RejectUnservedRequests(const ReplyCensus& census, std::vector<RunFinding>* 
 }
 
 RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const ReplyCensus* census,
-                   const TestsOfCommand& tests) {
+                   const TestsOfCommand& tests, std::vector<CodeEvent> code_events) {
   RunResult result;
   if (tests.ran_no_test) ReportNoTests(config, &simulation);
   result.simulation = std::move(simulation);
@@ -357,6 +358,8 @@ RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const R
   }
   if (census != nullptr) result.extra_members = ExtraMembersOf(*census);
   if (census != nullptr && config.parity.empty()) RejectUnservedRequests(*census, &result.simulation.findings);
+  result.code_events = std::move(code_events);
+  StartStacksAtAssertions(&result);
   return result;
 }
 
@@ -450,7 +453,8 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   const std::shared_ptr<const ReplyCensus> census = workload.census;
   const NodeList& all_nodes = docker == nullptr ? config.nodes : docker->nodes();
   SimulationHooks hooks = HooksOf(config, all_nodes, surroundings, files, decisions, scope);
-  properties.Watch(&all_nodes, surroundings.recorded, &hooks);
+  RunMask mask(&config);
+  properties.Watch(&all_nodes, mask.Watch(surroundings.recorded, &hooks), &hooks);
   if (program != nullptr) program->WatchLog(&hooks);
   ErrorWatch errors(&hooks);
   if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until(host.host()); };
@@ -462,14 +466,13 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   if (docker != nullptr) docker->AddTo(&settings, &*nodes);
   absl::StatusOr<SimulationResult> simulation =
       Simulate(settings, *nodes, script.LoadOf(options, ConfiguredFor(config, std::move(workload))), hooks);
+  mask.FlushLogs();
   if (!simulation.ok()) return simulation.status();
   if (host.only_compares()) return absl::NotFoundError("the run ended during its start");
 
   simulation->coverage.errors = errors.Report(config, *simulation);
-  RunResult result = ResultOf(config, *std::move(simulation), census.get(), tests);
+  RunResult result = ResultOf(config, *std::move(simulation), census.get(), tests, std::move(*code_events));
   result.files = files.Close();
-  result.code_events = std::move(*code_events);
-  StartStacksAtAssertions(&result);
   if (docker != nullptr) docker->Report(&result);
   if (absl::Status status = AddVerdict(config, program, &properties, tests, &result); !status.ok()) return status;
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
@@ -518,10 +521,9 @@ bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings
   return absl::IsCancelled(RunOn(host, config, silent, no_properties).status());
 }
 
-static absl::StatusOr<RunResult> RunInRoot(const RunConfig& config, const RunSurroundings& given) {
+static absl::StatusOr<RunResult> RunInRoot(const RunConfig& config, RunSurroundings surroundings) {
   // The run's directory is outside the root of a pack.
-  const ScopedFd directory(config.pack.empty() ? -1 : open(given.directory.c_str(), O_PATH | O_CLOEXEC));
-  RunSurroundings surroundings = given;
+  const ScopedFd directory(config.pack.empty() ? -1 : open(surroundings.directory.c_str(), O_PATH | O_CLOEXEC));
   if (directory.valid()) surroundings.directory = Concat("/proc/self/fd/", directory.get());
   const ScopedPackRoot root(config.pack);
   if (!root.status().ok()) return root.status();
@@ -550,7 +552,10 @@ static absl::StatusOr<RunResult> RunInRoot(const RunConfig& config, const RunSur
 absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& given) {
   timespec start = {};
   clock_gettime(CLOCK_REALTIME, &start);
-  absl::StatusOr<RunResult> result = RunInRoot(config, given);
+  const RunMask mask(&config);
+  absl::StatusOr<RunResult> result = RunInRoot(config, mask.WithMaskedConsole(given));
+  if (result.ok()) mask.Mask(&*result);
+  if (!result.ok()) result = mask.Masked(result.status());
   CheckInputs();
   // A snapshot would pass a partly written file on to later runs.
   if (given.save_start != nullptr && !RewrittenInput(start).empty()) {

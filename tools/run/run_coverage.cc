@@ -95,13 +95,11 @@ ErrorCounts ErrorCountsOf(const RunConfig& config, const History& history) {
   constexpr size_t kMaxErrorKinds = 50;
   constexpr size_t kErrorKindColumns = 80;
   const CheckOptions options = CheckOptionsOf(config);
-  const ValueMasker masker = MaskerOf(config.secrets);
   ErrorCounts counts;
   for (const Op& op : history.ops()) {
     if (op.process == kNemesis || op.error.is_null() || op.recovery) continue;
     const Json& error = op.error.is_array() && !op.error.AsArray().empty() ? op.error.AsArray()[0] : op.error;
     std::string text = error.is_string() ? error.AsString() : error.Dump();
-    masker.Mask(&text);
     if (!op.error.is_array()) text = test_output::MaskValues(text);
     std::pair kind(std::string(NodeOf(op, options)), Shortened(text, kErrorKindColumns));
     if (counts.size() >= kMaxErrorKinds && !counts.contains(kind)) kind.second = "(others)";
@@ -159,11 +157,6 @@ Coverage CoverageOf(const RunConfig& config, const SimulationResult& simulation)
   coverage.operations = OperationsSeen(config, simulation.history);
   coverage.outcomes = OutcomesOf(config, simulation);
   coverage.error_counts = ErrorCountsOf(config, simulation.history);
-  coverage.trials.retried.clear();
-  for (std::string text : simulation.coverage.trials.retried) {
-    MaskerOf(config.secrets).Mask(&text);
-    coverage.trials.retried.insert(std::move(text));
-  }
   coverage.services = ServicesOf(config, simulation.coverage.services);
   return coverage;
 }

@@ -19,6 +19,7 @@
 #include "tools/base/program_name.h"
 #include "tools/run/run.h"
 #include "tools/run/run_files.h"
+#include "tools/secrets/masking.h"
 #include "tools/trace/log_line.h"
 #include "tools/trace/node_log.h"
 #include "tools/trace/reassembly.h"
@@ -95,6 +96,11 @@ void AppendEvent(const RunEvent& event, size_t index, std::string_view fields, s
   absl::StrAppend(text, R"({"index":)", index, R"(,"kind":")", ToAbsl(NameOfKind(event.kind)), R"(","time":)",
                   event.time.ns() / kNsPerSecond, ".", absl::Dec(event.time.ns() % kNsPerSecond, absl::kZeroPad9),
                   ToAbsl(fields), "}");
+}
+
+// A properties program gets all of gyre's environment.
+EventRecorder::EventRecorder(const RunConfig* config, EventKinds kinds) : config_(*config), kinds_(kinds) {
+  for (const Secret& secret : CallersSecrets()) masker_.AddSecret(secret.value);
 }
 
 // The messages of gyre's own clients only repeat the operations.
@@ -183,7 +189,7 @@ void EventRecorder::AddLines(std::vector<RunEvent>* events) {
       std::string text(absl::StripTrailingAsciiWhitespace(WithoutColors(std::exchange(line.text, ""))));
       if (text.empty()) continue;
       RunEvent event = {RunEvent::Kind::kLog, line.time, fields_of(text)};
-      const bool has_known_value = masker_.MaskInPlace(&text);
+      const bool has_known_value = masker_.Mask(&text, MaskStyle::kSameLength);
       if (MaskCredentials(&text) || has_known_value) event.masked_fields = fields_of(text);
       event.shape = ShapeOf(RunEvent::Kind::kLog, PlainWordsOf(LogLineInWords(text), kWordsOfLogShape));
       Add(std::move(event), events);

@@ -14,6 +14,7 @@
 #include "sim/history/journal.h"
 #include "sim/history/op.h"
 #include "tools/run/config.h"
+#include "tools/secrets/value_masker.h"
 #include "tools/trace/linker.h"
 #include "tools/trace/payloads.h"
 #include "tools/trace/service_call.h"
@@ -55,7 +56,7 @@ void AppendEvent(const RunEvent& event, size_t index, std::string_view fields, s
 class EventRecorder {
  public:
   // `config` is borrowed.
-  EventRecorder(const RunConfig* config, EventKinds kinds) : config_(*config), kinds_(kinds) {}
+  EventRecorder(const RunConfig* config, EventKinds kinds);
   EventRecorder(const EventRecorder&) = delete;
   EventRecorder& operator=(const EventRecorder&) = delete;
 
@@ -66,7 +67,7 @@ class EventRecorder {
   absl::StatusOr<std::vector<RunEvent>> Finish(const History& history);
   // REQUIRES: nothing was recorded.
   absl::StatusOr<std::vector<RunEvent>> ReadStored(const std::string& directory, const History& history);
-  // After those calls, it has the run's secrets and credentials.
+  // After those calls, it has the credentials of the requests, and the secrets that a program can read.
   const ValueMasker& masker() const { return masker_; }
   // The requests that were masked before they were stored.
   size_t masked_requests() const { return masked_requests_; }

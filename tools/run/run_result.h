@@ -40,6 +40,9 @@ struct DockerUse {
 
 struct RunResult {
   SimulationResult simulation;
+  // Set if secrets were masked (run_mask.h). Only a checker may read the real history.
+  std::optional<History> real_history;
+  std::string real_checksum;  // as in Failure
   Validity valid = Validity::kUnknown;
   // Maelstrom's map: {stats, availability, exceptions, net, workload, valid?}. tools/explain/describe.h
   // fills in its "anomalies" and "findings", and sets `text` and `leak`.
@@ -68,7 +71,7 @@ struct RunResult {
   std::optional<Script> script;
   Duration main_phase;  // its length, if there is a script
   FailedTests failed_tests;
-  std::string command_output;  // of `gyre run`
+  std::string command_output;  // of `gyre run`; not masked, so it is only searched
   TestList tests;
   // These are set if the test had a Docker engine.
   std::optional<DockerUse> docker;

@@ -18,6 +18,8 @@
 #include "tools/base/console.h"
 #include "tools/containers/compose/variables.h"
 #include "tools/secrets/detection.h"
+#include "tools/secrets/masking.h"
+#include "tools/secrets/value_masker.h"
 #include "tools/trace/service_call.h"
 
 namespace gyre {
@@ -77,6 +79,21 @@ std::optional<std::string> ValueInFile(const Secret& secret) {
   return found;
 }
 
+// Adds the passwords inside the secrets. That of DATABASE_URL has the name DATABASE_URL.1, and decoded DATABASE_URL.2.
+std::vector<Secret> WithPasswords(const std::vector<Secret>& secrets) {
+  std::vector<Secret> all = secrets;
+  for (const Secret& secret : secrets) {
+    int number = 0;
+    for (const std::string& password : PasswordsIn(secret.value)) {
+      for (const std::string& form : {password, WithoutEscapes(password)}) {
+        const std::string name = Concat(secret.name, ".", ++number);
+        if (form.size() >= kMinSearchedSecretBytes) all.push_back({name, form, "", secret.checksum});
+      }
+    }
+  }
+  return all;
+}
+
 }  // namespace
 
 std::string PlaceholderOf(const Secret& secret) { return Concat("{{secret:", secret.name, ":", secret.checksum, "}}"); }
@@ -87,9 +104,11 @@ Secret MakeSecret(std::string name, std::string value, std::string file) {
 }
 
 void AddPassedSecrets(const std::vector<std::string>& env_options, std::vector<Secret>* secrets) {
-  for (const std::string& name : env_options) {
-    const char* const value = name.find('=') == std::string::npos ? std::getenv(name.c_str()) : nullptr;
-    if (value != nullptr && LooksSecret(name, value)) secrets->push_back(MakeSecret(name, value));
+  for (const std::string& option : env_options) {
+    const std::string name = option.substr(0, option.find('='));
+    const char* const value = std::getenv(name.c_str());
+    if (value == nullptr || (option != name && option != Concat(name, "=", value))) continue;
+    if (LooksSecret(name, value) ? option == name : HasPassword(value)) secrets->push_back(MakeSecret(name, value));
   }
 }
 
@@ -106,7 +125,7 @@ void NoteTypedSecrets(const std::vector<std::string>& words) {
       secret = value.substr(start, at - start);
     }
     const bool is_searched = secret.size() >= kMinSearchedSecretBytes && !value.starts_with('/');
-    if (is_searched && LooksSecret(name, value)) setenv(name.c_str(), value.c_str(), 1);
+    if ((is_searched && LooksSecret(name, value)) || HasPassword(value)) setenv(name.c_str(), value.c_str(), 1);
   }
 }
 
@@ -118,7 +137,7 @@ std::vector<Secret> CallersSecrets() {
     const std::string value = variable.substr(std::min(name.size() + 1, variable.size()));
     // A variable such as SSH_AUTH_SOCK holds a path.
     const bool is_searched = value.size() >= kMinSearchedSecretBytes && !value.starts_with('/');
-    if (is_searched && LooksSecret(name, value)) secrets.push_back(MakeSecret(name, value));
+    if (is_searched && (LooksSecret(name, value) || HasPassword(value))) secrets.push_back(MakeSecret(name, value));
   }
   return secrets;
 }
@@ -139,7 +158,7 @@ void MaskCalls(const std::vector<Secret>& secrets, ValueMasker* masker, std::vec
 
 ValueMasker MaskerOf(const std::vector<Secret>& secrets) {
   ValueMasker masker;
-  for (const Secret& secret : secrets) masker.Add(secret.value);
+  for (const Secret& secret : secrets) masker.AddSecret(secret.value);
   return masker;
 }
 
@@ -147,21 +166,24 @@ void HideSecrets(const std::vector<Secret>& secrets, const std::vector<std::stri
   if (secrets.empty()) return;
   for (auto& [name, value] : config->AsObject()) {
     if (std::ranges::count(safe, name) > 0) continue;
-    EditTexts(&value, TextScope::kUnsafe, [&](const std::string& text) { return WithPlaceholders(text, secrets); });
+    // A workload may take a password out of a URL. A printed command could not do that for an argument.
+    const std::vector<Secret> hidden = name == "operations" ? WithPasswords(secrets) : secrets;
+    EditTexts(&value, TextScope::kUnsafe, [&](const std::string& text) { return WithPlaceholders(text, hidden); });
   }
   Json::Array list;
   for (const Secret& secret : secrets) {
     list.push_back(Json::ObjectOf({{"name", secret.name}, {"file", secret.file}, {"checksum", secret.checksum}}));
+    if (secret.inherited_size > 0) list.back().Set("inherited-size", uint64_t{secret.inherited_size});
   }
   config->Set("secrets", std::move(list));
 }
 
 void RevealSecrets(const std::vector<Secret>& secrets, Json* config) {
-  const std::vector<Secret> stored = SecretsIn(*config);
+  std::vector<Secret> stored = SecretsIn(*config);
+  stored.resize(std::min(stored.size(), secrets.size()));
+  for (size_t i = 0; i < stored.size(); ++i) stored[i].value = secrets[i].value;
   std::vector<std::pair<std::string, std::string>> values;
-  for (size_t i = 0; i < std::min(stored.size(), secrets.size()); ++i) {
-    values.emplace_back(PlaceholderOf(stored[i]), secrets[i].value);
-  }
+  for (const Secret& secret : WithPasswords(stored)) values.emplace_back(PlaceholderOf(secret), secret.value);
   EditTexts(config, TextScope::kAll, [&](const std::string& text) { return absl::StrReplaceAll(text, values); });
 }
 
@@ -175,6 +197,9 @@ std::vector<Secret> SecretsIn(const Json& config) {
       return value != nullptr && value->is_string() ? value->AsString() : "";
     };
     secrets.push_back({text("name"), "", text("file"), text("checksum")});
+    constexpr int64_t kMaxVariableBytes = 128 << 10;  // Linux's limit
+    if (const Json* size = each.Find("inherited-size"); size != nullptr && size->is_int())
+      secrets.back().inherited_size = static_cast<size_t>(std::clamp<int64_t>(size->AsInt(), 0, kMaxVariableBytes));
   }
   return secrets;
 }
@@ -188,10 +213,11 @@ absl::StatusOr<std::vector<Secret>> FindSecrets(const std::vector<Secret>& store
     if (of_shell != nullptr && (!value.has_value() || MakeSecret("", of_shell).checksum == secret.checksum)) {
       value = of_shell;
     }
-    if (!value.has_value()) {
+    if (!value.has_value() && secret.inherited_size == 0) {
       missing.push_back(Concat(secret.name, secret.file.empty() ? "" : Concat(" (from ", secret.file, ")")));
     }
-    secrets.push_back(MakeSecret(secret.name, value.value_or(""), secret.file));
+    secrets.push_back(MakeSecret(secret.name, value.value_or(std::string(secret.inherited_size, 'x')), secret.file));
+    secrets.back().inherited_size = secret.inherited_size;
   }
   if (missing.empty()) return secrets;
   return absl::FailedPreconditionError(Concat("This run needs ", EscapeForTerminal(absl::StrJoin(missing, ", ")),

@@ -8,9 +8,10 @@
 
 #include "absl/status/statusor.h"
 #include "sim/base/json.h"
-#include "tools/secrets/masking.h"
 
 namespace gyre {
+
+class ValueMasker;
 
 struct Secret {
   std::string name = {};
@@ -18,6 +19,9 @@ struct Secret {
   std::string file = {};   // the .env or env_file that defines it; empty: the shell does
   // Two hexadecimal digits of the value's hash: enough to notice most changes, too few to recover the value.
   std::string checksum = {};
+  // Not 0 for a variable that a command only inherits, and may never read. A replay that lacks the variable uses a
+  // blank of this size.
+  size_t inherited_size = 0;
 };
 Secret MakeSecret(std::string name, std::string value, std::string file = "");
 std::string PlaceholderOf(const Secret& secret);
@@ -27,7 +31,7 @@ void AddPassedSecrets(const std::vector<std::string>& env_options, std::vector<S
 
 // Treats each --env NAME=VALUE of gyre's command line that looks secret as a variable of gyre's own environment.
 void NoteTypedSecrets(const std::vector<std::string>& words);
-// The variables of gyre's own environment that look secret, and are long enough to search for.
+// The variables of gyre's own environment that look secret or have a password, and are long enough to search for.
 std::vector<Secret> CallersSecrets();
 ValueMasker MaskerOf(const std::vector<Secret>& secrets);
 struct ServiceCall;

@@ -16,6 +16,7 @@
 #include "tools/run/pack_root.h"
 #include "tools/run/serve.h"
 #include "tools/run/worker_pool.h"
+#include "tools/secrets/value_masker.h"
 #include "workloads/program.h"
 
 namespace gyre {

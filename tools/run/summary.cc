@@ -105,10 +105,7 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.docker = result.docker;
   summary.unpaused = result.unpaused;
   summary.paused_threads = result.paused_threads;
-  const ValueMasker masker = MaskerOf(config.secrets);
-  summary.failure = FailureOf(result, masker);
-  masker.Mask(&summary.text);
-  for (std::string& assertion : summary.failed_tests.assertions) masker.Mask(&assertion);
+  summary.failure = FailureOf(result);
   summary.at_end = ShownAtEnd(config, result);
   return summary;
 }

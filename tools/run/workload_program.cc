@@ -16,6 +16,7 @@
 #include "tools/run/pack_root.h"
 #include "tools/run/run.h"
 #include "tools/run/run_events.h"
+#include "tools/secrets/value_masker.h"
 #include "workloads/judges.h"
 #include "workloads/program_check.h"
 #include "workloads/program_load.h"
@@ -29,7 +30,10 @@ constexpr char kSetupTimeout[] = "The workload's setup did not succeed within ";
 
 absl::Status EscapedMistake(const absl::Status& status) {
   CHECK(!status.ok());
-  return absl::UnknownError(EscapeLines(ToStd(status.message())));
+  // A program also runs before a test has its list of secrets.
+  std::string text(status.message());
+  MaskerOf(CallersSecrets()).Mask(&text);
+  return absl::UnknownError(EscapeLines(text));
 }
 
 bool IsSetupTimeout(const absl::Status& status) {

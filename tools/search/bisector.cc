@@ -73,6 +73,7 @@ absl::Status Bisector::FindCause(const RunSummary* recorded) {
   if (absl::Status status = CheckSearchable(recorded, trial_.summary, "bisect"); !status.ok()) return status;
   digest_ = trial_.summary.digest;
   history_ = trial_.history;
+  real_history_ = trial_.real_history;
   location_ = trial_.first;
   headline_ = trial_.first.headline;
   const bool is_stack =

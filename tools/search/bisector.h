@@ -51,6 +51,7 @@ class Bisector {
   const std::string& digest() const { return digest_; }
   // The history of the given run, or nullptr if it has no operations; and the place of its failure.
   const History* history() const { return history_.get(); }
+  const History* real_history() const { return real_history_.get(); }  // as in Trial
   const FirstFailure& location() const { return location_; }
 
  private:
@@ -74,6 +75,7 @@ class Bisector {
   std::string digest_;
   std::string headline_;
   std::shared_ptr<const History> history_;
+  std::shared_ptr<const History> real_history_;
   FirstFailure location_;
   Cause cause_;
   std::optional<RunPair> runs_;

@@ -72,12 +72,14 @@ Json DetailsOf(const RunConfig& config, const RunResult& result, FailureLocator 
   if (earliest == nullptr) {
     first = {problem.finding == nullptr ? "" : problem.finding->node, {}, witness.shown, first.headline};
   }
+  const Json real = result.real_history ? PrintHistory(*result.real_history, HistoryFormat::kJsonLines) : Json();
   const Json script = result.script ? WriteScript(WithRecordedScript(config, result)) : Json();
   return Json::ObjectOf({{"decisions", log.ToJson()},
                          {"tape", ToJson(log.tape())},
                          {"script", script},
                          {"main_phase", result.main_phase.ns()},
                          {"history", PrintHistory(result.simulation.history, HistoryFormat::kJsonLines)},
+                         {"real_history", real},
                          {"main_start", result.simulation.main_start.ns()},
                          {"witness", Json::Array{ListOf(witness.operations), witness.shown.ns()}},
                          {"earliest_witness", ListOf(NamedOperations(earliest ? earliest->witness : Json()))},
@@ -90,7 +92,12 @@ absl::Status ParseDetails(const Json& json, const RunConfig& config, Trial* tria
   if (const std::string& text = json.Find("history")->AsString(); !text.empty()) {
     absl::StatusOr<History> history = ParseHistory(text, HistoryFormat::kJsonLines);
     if (!history.ok()) return history.status();
-    trial->history = std::make_shared<const History>(*std::move(history));
+    trial->real_history = trial->history = std::make_shared<const History>(*std::move(history));
+    if (const Json* real = json.Find("real_history"); real->is_string()) {
+      history = ParseHistory(real->AsString(), HistoryFormat::kJsonLines);
+      if (!history.ok()) return history.status();
+      trial->real_history = std::make_shared<const History>(*std::move(history));
+    }
     operations = OperationsIn(*trial->history, CheckOptionsOf(config));
     // The operations inside a trial of the serial checker have no decisions.
     std::erase_if(operations, [&](const Operation& op) {

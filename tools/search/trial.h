@@ -67,6 +67,7 @@ struct Trial {
   // The rest is set only if the request asked for details.
   bool has_details = false;
   std::shared_ptr<const History> history;
+  std::shared_ptr<const History> real_history;  // with its secrets, for a checker
   std::vector<TakenDecision> decisions;  // in order
   Instant main_start;
   std::shared_ptr<const DelayTape> tape;

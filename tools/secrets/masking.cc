@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "tools/secrets/detection.h"
 
@@ -188,34 +189,18 @@ bool MaskSqlLiterals(std::string* statement, std::vector<std::string>* values) {
   return std::exchange(*statement, masked) != masked;
 }
 
-void ValueMasker::Add(std::string_view value) {
-  if (value.size() < kMinSearchedSecretBytes || Skip(value, "*.0123456789", 0) == value.size()) return;
-  std::vector<std::string>& values = by_start_[ToAbsl(value.substr(0, kMinSearchedSecretBytes))];
-  const auto is_before = [](std::string_view a, std::string_view b) {
-    return std::pair(b.size(), a) < std::pair(a.size(), b);
-  };
-  const auto place = std::lower_bound(values.begin(), values.end(), value, is_before);
-  if (place == values.end() || *place != value) values.emplace(place, value);
+std::vector<std::string> PasswordsIn(std::string_view setting) {
+  std::vector<std::string> passwords;
+  // A semicolon separates the fields of a connection string, but the password of a URL may have one too.
+  for (std::string text : {absl::StrReplaceAll(ToAbsl(setting), {{";", " "}}), std::string(setting)}) {
+    if (MaskCredentials(&text, &passwords)) break;
+  }
+  return passwords;
 }
 
-bool ValueMasker::Replace(std::string* text, std::string_view mask) const {
-  std::string masked;
-  size_t copied = 0;
-  for (size_t at = 0; !empty() && at + kMinSearchedSecretBytes <= text->size(); ++at) {
-    const std::string_view rest = std::string_view(*text).substr(at);
-    const auto found = by_start_.find(ToAbsl(rest.substr(0, kMinSearchedSecretBytes)));
-    if (found == by_start_.end()) continue;
-    const auto value =
-        std::ranges::find_if(found->second, [&](const std::string& each) { return rest.starts_with(each); });
-    if (value == found->second.end()) continue;
-    masked.append(*text, copied, at - copied)
-        .append(mask.empty() ? std::string(value->size(), '*') : std::string(mask));
-    copied = at + value->size();
-    at = copied - 1;
-  }
-  if (copied == 0) return false;
-  *text = masked.append(*text, copied);
-  return true;
+bool HasPassword(std::string_view setting) {
+  const auto is_searched = [](const std::string& each) { return each.size() >= kMinSearchedSecretBytes; };
+  return std::ranges::any_of(PasswordsIn(setting), is_searched);
 }
 
 }  // namespace gyre

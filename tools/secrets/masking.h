@@ -6,8 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
-
 namespace gyre {
 
 inline constexpr std::string_view kMasked = "***";
@@ -26,20 +24,9 @@ std::string_view CredentialInSql(std::string_view statement);
 // Masks the string literals of such a statement. Returns whether there were any.
 bool MaskSqlLiterals(std::string* statement, std::vector<std::string>* values);
 
-// Masks known values wherever they occur. It compares a text only with the values that start alike.
-class ValueMasker {
- public:
-  // Ignores a value that is too short to be told from ordinary text, and a number.
-  void Add(std::string_view value);
-  bool empty() const { return by_start_.empty(); }
-  // Both return whether they masked a value. MaskInPlace keeps the length, for a file with an index.
-  bool Mask(std::string* text) const { return Replace(text, kMasked); }
-  bool MaskInPlace(std::string* text) const { return Replace(text, ""); }
-
- private:
-  bool Replace(std::string* text, std::string_view mask) const;
-
-  absl::flat_hash_map<std::string, std::vector<std::string>> by_start_;  // the longest value first
-};
+// The credentials inside a setting, such as the password of a URL or of a connection string.
+std::vector<std::string> PasswordsIn(std::string_view setting);
+// Whether one of them is long enough to search for.
+bool HasPassword(std::string_view setting);
 
 }  // namespace gyre

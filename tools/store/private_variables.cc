@@ -13,6 +13,7 @@
 #include "tools/resolve/environment.h"
 #include "tools/resolve/user_command.h"
 #include "tools/secrets/detection.h"
+#include "tools/secrets/masking.h"
 #include "tools/store/committed_files.h"
 
 namespace gyre {
@@ -174,8 +175,8 @@ void TakeBlanksFromCaller(RunConfig* config) {
 }
 
 bool HoldsCredential(const PrivateVariable& variable) {
-  std::string text = absl::StrReplaceAll(variable.value, {{";", " "}});
-  return LooksSecret(variable.name, variable.value) || MaskCredentials(&text) || HasPrivateKey(variable.value);
+  return LooksSecret(variable.name, variable.value) || !PasswordsIn(variable.value).empty() ||
+         HasPrivateKey(variable.value);
 }
 
 }  // namespace gyre

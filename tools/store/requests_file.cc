@@ -1,9 +1,10 @@
 #include "tools/store/requests_file.h"
 
+#include <algorithm>
+
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/run/run_files.h"
-#include "tools/secrets/masking.h"
 #include "tools/trace/reassembly.h"
 
 namespace gyre {
@@ -14,16 +15,13 @@ absl::Status WriteRequestsFile(const std::string& directory, const Payloads& pay
   if (!trace.ok()) return trace.status();
   std::vector<ServiceCall> calls = DecodeServiceCalls(**trace, payloads);
   MaskCalls(secrets, masker, &calls);
-  return WriteServiceCalls(Concat(directory, "/", kRequestsFile), calls, **trace);
-}
-
-absl::Status MaskNodeLogs(const std::string& directory, const ValueMasker& masker) {
-  absl::Status status;
+  absl::Status status = WriteServiceCalls(Concat(directory, "/", kRequestsFile), calls, **trace);
+  if (std::ranges::none_of(calls, &ServiceCall::has_credentials)) return status;
   const std::string logs = Concat(directory, "/", kNodeLogs, "/");
   for (const std::string& name : ListDirectory(logs).value_or(std::vector<std::string>())) {
-    if (masker.empty() || !name.ends_with(".log")) continue;
+    if (!name.ends_with(".log")) continue;
     std::string text = ReadFile(logs + name).value_or("");
-    if (masker.MaskInPlace(&text)) status.Update(WriteFileAtomically(logs + name, text));
+    if (masker->Mask(&text, MaskStyle::kSameLength)) status.Update(WriteFileAtomically(logs + name, text));
   }
   return status;
 }

@@ -6,17 +6,14 @@
 
 #include "absl/status/status.h"
 #include "tools/run/secrets.h"
-#include "tools/secrets/masking.h"
+#include "tools/secrets/value_masker.h"
 #include "tools/trace/payloads.h"
 
 namespace gyre {
 
-// `secrets` and `masker` are as in MaskCalls.
+// `secrets` and `masker` are as in MaskCalls. Masks the credentials of the requests in the nodes' logs too.
 // REQUIRES: the directory has the run's complete journal.
 absl::Status WriteRequestsFile(const std::string& directory, const Payloads& payloads,
                                const std::vector<Secret>& secrets, ValueMasker* masker);
-
-// Masks those values in the logs of the nodes.
-absl::Status MaskNodeLogs(const std::string& directory, const ValueMasker& masker);
 
 }  // namespace gyre

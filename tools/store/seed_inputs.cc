@@ -63,8 +63,8 @@ std::string HashOfOtherInputs(const RunRecord& run, const RunRecord& saved) {
   }
   for (const Program* program : ProgramsOf(run.config)) {
     for (const auto& [name, value] : program->env) {
-      if (name != "PWD" && std::ranges::count(run.config.secrets, name, &Secret::name) == 0)
-        inputs.insert(Concat(name, "=", value));
+      const auto is_this = [&name = name](const Secret& each) { return each.name == name && each.inherited_size == 0; };
+      if (name != "PWD" && std::ranges::none_of(run.config.secrets, is_this)) inputs.insert(Concat(name, "=", value));
     }
   }
   DigestStream digest;
@@ -99,6 +99,16 @@ RunConfig WithoutShell(RunConfig config, std::set<std::string> names) {
   names.insert(std::begin(kLoginVariables), std::end(kLoginVariables));
   names.erase("HOME");  // it is stored as {home}, and scripts expect the field `env`
   return WithoutVariables(std::move(config), names);
+}
+
+RunConfig ClaimedConfigOf(RunConfig config) {
+  const std::vector<std::string> inherited = InheritedVariablesOf(config);
+  config.seed = 0;
+  config.project.clear();
+  std::erase_if(config.secrets, [&](const Secret& each) {
+    return each.inherited_size > 0 && std::ranges::count(inherited, each.name) > 0;
+  });
+  return WithoutShell(std::move(config), {inherited.begin(), inherited.end()});
 }
 
 void InheritVariables(RunConfig* config) {

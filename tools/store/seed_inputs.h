@@ -22,6 +22,8 @@ std::vector<std::string> InheritedVariablesOf(const RunConfig& config);
 RunConfig WithoutVariables(RunConfig config, const std::set<std::string>& names);
 // Also removes the variables that every shell has, such as PATH and USER.
 RunConfig WithoutShell(RunConfig config, std::set<std::string> names);
+// The configuration that a sweep database stores. A sweep may resume in another shell, so it has no inherited variable.
+RunConfig ClaimedConfigOf(RunConfig config);
 // Gives the run's commands each variable of this shell that they lack.
 void InheritVariables(RunConfig* config);
 

@@ -25,7 +25,8 @@ class Payloads {
   void Record(const JournalRecord& record) {
     if (record.kind != JournalRecord::Kind::kPacket) return;
     const std::string_view bytes = record.facts;
-    if (bytes.size() <= PacketSummary::kStartBytes || bytes.size() > bytes_left_) return;
+    // The journal has a short packet, unless it was masked.
+    if (record.text.ends_with(bytes) || bytes.size() > bytes_left_) return;
     bytes_left_ -= bytes.size();
     by_id_.emplace(record.message.value(), bytes);
   }

@@ -106,6 +106,9 @@ std::vector<std::string> KeepNeeded(const std::vector<PrivateVariable>& variable
   std::vector<std::string> stored;
   for (size_t i = 0; i < variables.size(); ++i) {
     const PrivateVariable& variable = variables[i];
+    for (Secret& secret : config->secrets) {
+      if (is_needed[i] && secret.name == variable.name) secret.inherited_size = 0;
+    }
     if (!is_needed[i] || variable.is_secret) continue;
     if (HoldsCredential(variable)) {
       config->secrets.push_back(MakeSecret(variable.name, variable.value, variable.file));

@@ -19,6 +19,7 @@
 #include "tools/run/run_files.h"
 #include "tools/run/upgrade.h"
 #include "tools/search/cause/cause.h"
+#include "tools/secrets/masking.h"
 #include "tools/store/recorded.h"
 #include "tools/store/store.h"
 #include "tools/trace/stacks_file.h"
@@ -181,7 +182,7 @@ class Packer {
                                                   EscapeForTerminal(secret.name),
                                                   ". To pack them anyway, add --include journal."));
     }
-    if (!is_journal) masker->MaskInPlace(&*content);
+    if (!is_journal) masker->Mask(&*content, MaskStyle::kSameLength);
     parts_.run[name] = *std::move(content);
     return absl::OkStatus();
   }

@@ -74,8 +74,6 @@ absl::Status RecordStacks(const RunConfig& config, Instant from, const std::stri
     surroundings.watches_code_from = from.ns();
     absl::StatusOr<RunResult> result = Run(config, surroundings);
     if (!result.ok() || result->simulation.digest.Hex() != stored->result.digest) return result;
-    const ValueMasker secrets = MaskerOf(config.secrets);
-    for (CodeEvent& event : result->code_events) secrets.Mask(&event.what);
     const absl::Status written = WriteStacks(directory, result->code_events);
     if (!written.ok()) *error = std::string(written.message());
     return result;

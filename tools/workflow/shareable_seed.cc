@@ -12,6 +12,7 @@
 #include "tools/pack/pack_contents.h"
 #include "tools/resolve/provenance.h"
 #include "tools/run/script_json.h"
+#include "tools/secrets/masking.h"
 #include "tools/store/seed_inputs.h"
 #include "tools/workflow/needed_inputs.h"
 
@@ -28,8 +29,12 @@ absl::StatusOr<StoredRun> RunUnstored(const absl::StatusOr<RunConfig>& config, F
 
 // The variables to test. Those that a replay must find again become secrets of the run.
 std::vector<PrivateVariable> TakePrivateVariables(const std::string& project, RunConfig* config) {
-  std::vector<PrivateVariable> variables = PrivateVariablesOf(*config, project);
   const std::string script = WriteScript(*config).Dump();
+  // An inherited secret is tested like any other variable.
+  std::erase_if(config->secrets, [&](const Secret& each) {
+    return each.inherited_size > 0 && !each.value.empty() && !MaskerOf({each}).HasValue(script);
+  });
+  std::vector<PrivateVariable> variables = PrivateVariablesOf(*config, project);
   for (const PrivateVariable& each : variables) {
     // A replay reads env files again. A workload program may have copied the value into its operations.
     const bool is_secret = !each.file.empty() || script.find(each.value) != std::string::npos;

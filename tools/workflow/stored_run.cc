@@ -92,8 +92,7 @@ absl::StatusOr<Comparison> DoubleCheck(const RunConfig& config, const StoredRunO
 
 // A run without a result is not stored, but the logs of its nodes tell why its setup timed out.
 absl::Status WithKeptLogs(const absl::Status& error, const RunConfig& config, const std::filesystem::path& directory) {
-  if (directory.empty() || !IsSetupTimeout(error) || !MaskNodeLogs(directory, MaskerOf(config.secrets)).ok())
-    return error;
+  if (directory.empty() || !IsSetupTimeout(error)) return error;
   const std::filesystem::path kept = directory.parent_path() / Concat("setup-logs-", ToString(SeedOf(config)));
   std::error_code failure;
   std::filesystem::remove_all(kept, failure);
@@ -153,7 +152,6 @@ absl::StatusOr<StoredRun> RunAndWriteOnce(const RunConfig& config, const StoredR
   if (run.files.ok() && needs_requests && run.result.simulation.packets > 0) {
     run.files.Update(WriteRequestsFile(directory, payloads, config.secrets, &run.masker));
   }
-  run.files.Update(MaskNodeLogs(directory, run.masker));
   const uint64_t sent = run.record.result.messages + run.result.simulation.packets;
   if (run.files.ok() && run.status != ExitStatus::kValid && !interrupted && sent >= kManyMessages) {
     run.files.Update(WriteStories(directory));

@@ -8,7 +8,7 @@
 #include "absl/status/statusor.h"
 #include "tools/explain/comparison.h"
 #include "tools/run/run.h"
-#include "tools/secrets/masking.h"
+#include "tools/secrets/value_masker.h"
 #include "tools/store/run_record.h"
 
 namespace gyre {

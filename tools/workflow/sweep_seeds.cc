@@ -40,6 +40,7 @@
 #include "tools/search/sweep/record.h"
 #include "tools/search/sweep/seed_limit.h"
 #include "tools/search/sweep/shared_starts.h"
+#include "tools/store/seed_inputs.h"
 #include "tools/store/store.h"
 #include "tools/trace/recorder.h"
 #include "tools/workflow/coverage_file.h"
@@ -168,10 +169,7 @@ class Sweep {
     absl::StatusOr<std::unique_ptr<SweepDb>> db = SweepDb::Open(options_.db);
     if (!db.ok()) return db.status();
     db_ = *std::move(db);
-    RunConfig any = test_.config();
-    any.seed = 0;
-    any.project.clear();
-    Json what = Json::ObjectOf({{"config", ConfigToJson(any)},
+    Json what = Json::ObjectOf({{"config", ConfigToJson(ClaimedConfigOf(test_.config()))},
                                 {"vary", absl::StrJoin(test_.variation().vary, ",")},
                                 {"swarm", test_.variation().swarm},
                                 {"program", program_.digest()}});

@@ -13,6 +13,11 @@ foreach part, part_seeds : {'long': '1-16', 'wide': '1-300'}
   test('laws_confinement_' + part, as_user, args: ['python3', files('confinement.py'), '--seeds', part_seeds], env: runs_env,
     depends: gyre, suite: ['runs', part], timeout: 3600)
 endforeach
+# The first ten seeds have each kind of run once.
+foreach part, part_options : {'long': ['--seeds', '1-10', '--steps', '1'], 'wide': ['--seeds', '1-100']}
+  test('laws_leaks_' + part, as_user, args: ['python3', files('leaks.py'), part_options], env: runs_env, depends: gyre,
+    suite: ['runs', part], timeout: 3600)
+endforeach
 # One history of each project. Seed 14 ends in a range.
 foreach part, part_seeds : {'long': '3,5,12,14', 'wide': '1-100'}
   test('laws_histories_' + part, as_user, args: ['python3', files('histories.py'), '--seeds', part_seeds], env: runs_env,

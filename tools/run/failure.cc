@@ -18,7 +18,7 @@ static void ListFields(Failure& of, auto visit) {
   visit("checksum", of.checksum), visit("witness", of.witness), visit("listed_test", of.listed_test);
   visit("subject", of.subject), visit("site_by_last_line", of.site_by_last_line), visit("symptom", of.symptom);
   visit("faults", of.faults), visit("events", of.events), visit("labels", of.labels);
-  visit("real_checksum", of.real_checksum);
+  visit("old_checksum", of.old_checksum);
 }
 
 namespace {
@@ -38,8 +38,8 @@ bool HasStoredSite(const std::string& site, const Failure& now, bool is_edited) 
          IsSameText(site, SiteOf(now), is_edited);
 }
 
-std::string RealChecksumOf(const Failure& failure) {
-  return failure.real_checksum.empty() ? WithoutOutput(failure).checksum : failure.real_checksum;
+std::string OldChecksumOf(const Failure& failure) {
+  return failure.old_checksum.empty() ? WithoutOutput(failure).checksum : failure.old_checksum;
 }
 
 }  // namespace
@@ -47,11 +47,13 @@ std::string RealChecksumOf(const Failure& failure) {
 FailureMatch Compare(const Failure& saved, const Failure& now, bool is_edited) {
   using enum FailureMatch;
   if (saved.anomaly != now.anomaly) return saved.may_be_symptom && saved.anomaly == now.symptom ? kSame : kOther;
-  if (saved.real_checksum.empty() != now.real_checksum.empty() && RealChecksumOf(saved) == RealChecksumOf(now)) {
-    Failure masked_alike = now;
-    for (const auto text : {&Failure::message, &Failure::checksum, &Failure::real_checksum})
-      masked_alike.*text = saved.*text;
-    return Compare(saved, masked_alike, is_edited);
+  if ((!saved.old_checksum.empty() || !now.old_checksum.empty()) && OldChecksumOf(saved) == OldChecksumOf(now)) {
+    Failure was = saved;
+    Failure is = now;
+    was.old_checksum = is.old_checksum = "";
+    is.message = was.message;
+    is.checksum = was.checksum;
+    return Compare(was, is, is_edited);
   }
   if (saved.stored_site.has_value()) {
     if (HasStoredSite(*saved.stored_site, now, is_edited)) return kSame;
@@ -110,7 +112,7 @@ Failure WithoutSubject(Failure failure) {
 Failure WithoutOutput(Failure failure) {
   if (failure.stored_site.has_value()) failure.stored_site = "";
   failure.site_by_last_line.clear();
-  failure.real_checksum.clear();
+  failure.old_checksum.clear();
   for (std::string& shape : failure.events) shape.resize(std::min(shape.find(' '), shape.size()));
   // pytest puts the values of a test's parameters into its name.
   if (const size_t parameters = failure.test.find('['); parameters != std::string::npos && parameters > 0) {

@@ -27,8 +27,8 @@ struct Failure {
   std::string place = {};     // of a violated invariant, "seats.py:30"; or the function of a crash
   std::string message = {};   // secrets are masked first, and then values that vary between runs
   std::string checksum = {};  // replaces a message that may quote a private value
-  // The `checksum` of the message with its secrets, if it had any. Earlier releases masked fewer of them.
-  std::string real_checksum = {};
+  // The `checksum` that earlier releases gave the message, if they masked less of it.
+  std::string old_checksum = {};
   // The witness. A changed program passes only if these run again.
   std::vector<WitnessStep> witness = {};
   std::string listed_test = {};  // as TestFailure::listed

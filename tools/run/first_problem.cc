@@ -20,16 +20,20 @@ constexpr size_t kSiteColumns = 200;
 // A missing text is empty.
 class ProblemTexts {
  public:
-  explicit ProblemTexts(const Json* facts) : facts_(facts) {}
+  using Edit = std::function<void(std::string*)>;
+  ProblemTexts(const Json* facts, const Edit* edit) : facts_(facts), edit_(edit) {}
 
   std::string operator[](std::string_view name) const {
     const Json* fact = facts_ == nullptr ? nullptr : facts_->Find(name);
-    return fact != nullptr && fact->is_string() ? fact->AsString() : "";
+    std::string text = fact != nullptr && fact->is_string() ? fact->AsString() : "";
+    if (*edit_) (*edit_)(&text);
+    return text;
   }
-  ProblemTexts Part(std::string_view name) const { return ProblemTexts(facts_->Find(name)); }
+  ProblemTexts Part(std::string_view name) const { return {facts_->Find(name), edit_}; }
 
  private:
   const Json* facts_;
+  const Edit* edit_;
 };
 
 // Numbers are pids, lines of a trace or addresses, and differ between two crashes at one place.
@@ -159,14 +163,14 @@ FirstProblem FirstProblemOf(const RunResult& result) {
   return {};
 }
 
-Failure FailureOf(const RunResult& result) {
+Failure FailureOf(const RunResult& result, const std::function<void(std::string*)>& edit) {
   const FirstProblem first = FirstProblemOf(result);
   if (first.ended_early) return {std::string(ToString(result.simulation.reason))};
   if (first.anomaly == nullptr && first.finding == nullptr) {
     return {result.valid == Validity::kValid ? "" : std::string(ToString(result.valid))};
   }
-  Failure failure = first.anomaly != nullptr ? FailureOfAnomaly(*first.anomaly, ProblemTexts(&first.anomaly->witness))
-                                             : FailureOfFinding(*first.finding, ProblemTexts(&first.finding->facts));
+  Failure failure = first.anomaly != nullptr ? FailureOfAnomaly(*first.anomaly, {&first.anomaly->witness, &edit})
+                                             : FailureOfFinding(*first.finding, {&first.finding->facts, &edit});
   if (const CodeEvent* crash = FatalCrashOf(result);
       crash != nullptr && first.finding != nullptr && failure.place.empty()) {
     if (const CodeFrame* frame = FrameOfCrash(*crash)) failure.place = Shortened(frame->line.function, kSiteColumns);
@@ -175,7 +179,7 @@ Failure FailureOf(const RunResult& result) {
   for (const AssertionSeen& seen : result.simulation.coverage.assertions) {
     if (!failure.events.empty() && seen.kind == kRequiredLabel && seen.met) failure.labels.push_back(seen.message);
   }
-  failure.real_checksum = result.real_checksum;
+  failure.old_checksum = result.old_checksum;
   failure.witness = WitnessStepsOf(result.simulation.history, OperationsOfFailure(result));
   return failure;
 }

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <string>
 #include <vector>
 
 #include "tools/run/failure.h"
@@ -17,7 +19,8 @@ struct FirstProblem {
 };
 FirstProblem FirstProblemOf(const RunResult& result);
 
-Failure FailureOf(const RunResult& result);
+// `edit` changes each text of the problem before it is read.
+Failure FailureOf(const RunResult& result, const std::function<void(std::string*)>& edit = nullptr);
 
 // The positions in the history of the operations that an anomaly's witness names, ascending.
 std::vector<int64_t> NamedOperations(const Json& witness);

@@ -48,7 +48,7 @@ def parts_of(secret: str) -> set[str]:
     """Each part of the secret that must not appear, in each form that a program or a report may give it."""
     parts = {secret[at:at + size] for size in (PART, PLAIN_PART) for at in range(len(secret) - size + 1)
              if size == PLAIN_PART or re.search("[A-Z]", secret[at:at + size])}
-    parts |= {encode(part) for part in parts for encode in (quote_plus, lambda text: quote(text, safe=""))}
+    parts |= {form for part in parts for form in (quote_plus(part), quote(part, safe=""))}
     for _ in range(3):
         parts |= {json.dumps(part, ensure_ascii=is_ascii)[1:-1] for part in parts for is_ascii in (True, False)}
     return parts

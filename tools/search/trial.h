@@ -68,7 +68,7 @@ struct Trial {
   bool has_details = false;
   std::shared_ptr<const History> history;
   std::shared_ptr<const History> real_history;  // with its secrets, for a checker
-  std::vector<TakenDecision> decisions;  // in order
+  std::vector<TakenDecision> decisions;         // in order
   Instant main_start;
   std::shared_ptr<const DelayTape> tape;
   std::shared_ptr<const RunConfig> scripted;  // as from WithRecordedScript, if the request asked for it

@@ -166,6 +166,14 @@ class Answers(Repository):
         self.assertIn("text[99]", hunk["diff"])
         self.assertIn("\n> +    return text and text[99]\n", self.printed)
 
+    def test_a_failed_build_does_not_show_a_secret(self):
+        self.simple_history()
+        self.save()
+        self.env["DEPLOY_TOKEN"] = "Invented55Word"
+        printed = self.sh('gyre bisect seeds/bug.json --commits --prepare "echo error: $DEPLOY_TOKEN; env | grep DEPLOY; false"', 254)
+        self.assertIn("DEPLOY_TOKEN=***", printed)
+        self.assertNotIn("Invented55Word", printed)
+
     def test_bad_input(self):
         self.simple_history()
         self.save()
@@ -275,8 +283,9 @@ class TheCheckout(Repository):
             self.assertEqual(gyre.returncode, status)
             while runs.processes_of("sleep\x004711"):
                 time.sleep(0.02)
-        found = self.bisect(f"--time-budget 0.5 --prepare '{hang}'", status=2)
+        found = self.bisect(f"--time-budget 3 --prepare '{hang}'", status=2)
         self.assertEqual((found["answer"], found["bad"], runs.processes_of("sleep\x004711")), ("unfinished", None, []))
+        self.assertIn("Stopped while building your uncommitted changes", self.printed)
         self.assertEqual(self.sh(STATE), before)
         self.assertEqual(os.listdir(self.path("tmp")), [])
 

@@ -102,9 +102,14 @@ for top in "/tmp/", "/var/tmp/", "/dev/shm/":
     os.symlink(directory + "/true", directory + "/link")
     subprocess.run([directory + "/link"], check=True)
     subprocess.run("cd .. && test -x */true", shell=True, cwd=directory, check=True)
-    with socket.create_server(directory + "/socket", family=socket.AF_UNIX):
+    with open(directory + "/script", "w") as file:
+        file.write('#!/bin/sh\necho $0 $(pwd -P) $(readlink /proc/self/cwd)')
+    os.chmod(file.name, 0o755)
+    assert subprocess.check_output([file.name], cwd=directory, text=True).split() == [file.name, directory, directory]
+    with socket.create_server(directory + "/socket", family=socket.AF_UNIX) as server:
+        assert server.getsockname() == directory + "/socket"
         socket.socket(socket.AF_UNIX).connect(directory + "/socket")
-    assert sorted(os.listdir(directory)) == ["link", "socket", "true"]
+    assert sorted(os.listdir(directory)) == ["link", "script", "socket", "true"]
 multiprocessing.Lock()
 subprocess.run(["touch", "/dev/" + sys.argv[1]], check=False)
 cache = os.environ["APP_CACHE"]

@@ -25,6 +25,7 @@
 #include "tools/search/bisector.h"
 #include "tools/search/changes.h"
 #include "tools/search/pauses.h"
+#include "tools/secrets/value_masker.h"
 #include "tools/store/recorded.h"
 #include "tools/store/seed_file.h"
 #include "tools/store/store.h"
@@ -175,7 +176,8 @@ class BisectRun {
   void PrintWhenVisible(const RunConfig& config, const Bisector& bisector) const {
     const std::string& anomaly = bisector.failure().failure.anomaly;
     const History* const history = bisector.history();
-    if (const std::optional<size_t> seen = history ? FirstVisible(config, *history, anomaly) : std::nullopt) {
+    const History* const real = bisector.real_history();
+    if (const std::optional<size_t> seen = history ? FirstVisible(config, *real, anomaly) : std::nullopt) {
       const Op& op = (*history)[*seen];
       console_.Print(Concat("Visible from     ", ToString(op.time),
                             " on: ", ClientOf(op.process, CheckOptionsOf(config)), " ", op.f.text(), " ",
@@ -326,6 +328,7 @@ ExitStatus BisectCommits(const CommandLine<BisectOptions>& line, const Console& 
   for (const OptionSetting& setting : line.settings) {
     for (const std::string& word : setting.words) command += word == "--commits" ? "" : " " + ShellWord(word);
   }
+  MaskerOf(CallersSecrets()).Mask(&command);
   PrintFoundCommit(*found, command + " --commits", console);
   if (options.json) console.PrintLines(Concat(ToJson(*found).Dump(), "\n"));
   if (Interrupted()) return StatusOfInterrupt();

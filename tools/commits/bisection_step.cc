@@ -55,19 +55,6 @@ absl::StatusOr<Recorded> ReadCommittedSeed(const Git& git, const std::string& co
   return RecordedOf(text.ok() ? ParseSeedFile(*text, Concat(git.directory(), "/", paths[0])) : text.status());
 }
 
-absl::Status BuildCopy(const PrivateCheckout& copy, const Preparation& preparation, const Console& console) {
-  if (preparation.command.empty()) return absl::OkStatus();
-  if (const absl::Status status = copy.CheckCanBuild(preparation); !status.ok())
-    return absl::ResourceExhaustedError(status.message());
-  const absl::StatusOr<ChildAnswer> build = copy.Build(preparation, RealDeadline::max());
-  if (!build.ok()) return build.status();
-  console.PrintLines(EscapeLines(build->output));
-  WatchInputs();
-  if (build->answer == PrivateCheckout::kBuilt) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      Concat("--prepare: ", ShellWord(preparation.command), " failed, so nothing was run."));
-}
-
 }  // namespace
 
 absl::StatusOr<BisectionStep> BisectionStep::Open(const std::string& place) {
@@ -106,8 +93,12 @@ absl::StatusOr<Recorded> BisectionStep::SetUp(TestVersion version, bool prepares
   if (!prepares) return recorded;
   const absl::StatusOr<Preparation> preparation = PreparationOf(recorded.record.config, move().ToReal(RealPathOf(".")));
   if (!preparation.ok()) return preparation.status();
+  std::string output;
   const absl::Status status =
-      copy_.has_value() ? BuildCopy(*copy_, *preparation, console) : RunPreparation(*preparation);
+      copy_.has_value() ? copy_->Build(*preparation, RealDeadline::max(), &output) : RunPreparation(*preparation);
+  console.PrintLines(EscapeLines(output));
+  WatchInputs();
+  if (absl::IsCancelled(status)) return absl::CancelledError("");
   if (!status.ok()) return status;
   return recorded;
 }

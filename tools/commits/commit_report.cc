@@ -122,6 +122,12 @@ std::string HunksInWords(const FoundCommit& found) {
     text += HunkInWords(hunk);
   }
   if (shown.size() == found.hunks.size() && shown[0].lines.size() <= kMaxHunkLines) return text;
+  Words others;
+  for (const Hunk& hunk : found.hunks) {
+    if (std::ranges::count(shown, hunk.path, &Hunk::path) + std::ranges::count(others, hunk.path) == 0)
+      others.push_back(hunk.path);
+  }
+  if (!others.empty()) text += Concat("\nIt also changes ", NamesInWords(others), ".");
   return Concat(
       text, "\nThis is ", shown.size(), " of ", Counted(found.hunks.size(), "hunk"), ". All changes: git ",
       found.details.at(found.range.bad).is_uncommitted ? "diff HEAD" : "show -m " + ShortHash(found.range.bad), "\n");

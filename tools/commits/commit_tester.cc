@@ -129,17 +129,13 @@ absl::StatusOr<CommitResult> CommitTester::BuildAndReplay(const TestSupply& supp
   const absl::StatusOr<Preparation> preparation =
       options_.prepare.empty() ? PreparationOf(recorded.record.config, ".") : Preparation{".", options_.prepare};
   if (!preparation.ok()) return CommitResult{.text = JoinedLines(ToStd(preparation.status().message()))};
-  if (absl::Status status = checkout_.CheckCanBuild(*preparation); !status.ok()) return status;
-  if (!preparation->command.empty()) {
-    const absl::StatusOr<ChildAnswer> build = Build(*preparation, job);
-    if (!build.ok()) return build.status();
-    const Words log = LinesOfLog(build->output);
-    if (build->answer != PrivateCheckout::kBuilt) {
-      return CommitResult{.text = Concat("`", EscapeForTerminal(preparation->command), "` fails", ReasonInLog(log)),
-                          .log = EndOfLog(log)};
-    }
-    recorded = saved_run();  // a new program may have another interpreter
-  }
+  std::string output;
+  const absl::Status built = preparation->command.empty() ? absl::OkStatus() : Build(*preparation, job, &output);
+  const Words log = LinesOfLog(output);
+  if (absl::IsAborted(built))
+    return CommitResult{.text = Concat(built.message(), ReasonInLog(log)), .log = EndOfLog(log)};
+  if (!built.ok()) return built;
+  recorded = saved_run();  // a new program may have another interpreter
   const absl::StatusOr<ChildAnswer> child =
       RunSupervised([&] { return EncodeFields(ReplayCommit(job, failing_)).Dump(); }, options_.deadline);
   if (!child.ok()) return child.status();
@@ -157,19 +153,18 @@ absl::StatusOr<CommitResult> CommitTester::BuildAndReplay(const TestSupply& supp
 // An older build may give its program another name, and the program of the previous commit must not run instead. So
 // each build starts without the programs that the first one has written. To make that build write them, they look
 // outdated.
-absl::StatusOr<ChildAnswer> CommitTester::Build(const Preparation& preparation, const CommitJob& job) {
+absl::Status CommitTester::Build(const Preparation& preparation, const CommitJob& job, std::string* output) {
   std::error_code ignored;
-  if (builds_.has_value()) {
-    for (const std::string& path : builds_->programs) {
-      if (!job.tracked.contains(path)) unlink(path.c_str());
-    }
-    return checkout_.Build(preparation, options_.deadline);
+  const bool is_first = !builds_.has_value() && checkout_.view() != nullptr;  // without a view, the files are real
+  if (!builds_.has_value()) builds_ = {fs::file_time_type::clock::now()};
+  for (const std::string& path : builds_->programs) {
+    if (!job.tracked.contains(path)) unlink(path.c_str());
   }
-  builds_ = {fs::file_time_type::clock::now()};
+  if (!is_first) return checkout_.Build(preparation, options_.deadline, output);
   const auto outdated = std::chrono::floor<std::chrono::hours>(builds_->start - std::chrono::years(30));
   const std::map<std::string, fs::file_time_type> programs = UntrackedProgramsOf(job);
   for (const auto& [path, time] : programs) fs::last_write_time(path, outdated, ignored);
-  absl::StatusOr<ChildAnswer> build = checkout_.Build(preparation, options_.deadline);
+  absl::Status build = checkout_.Build(preparation, options_.deadline, output);
   for (const auto& [path, time] : programs) {
     if (fs::last_write_time(path, ignored) == outdated) {
       fs::last_write_time(path, time, ignored);

@@ -25,7 +25,7 @@ class CommitTester {
  private:
   absl::StatusOr<CommitResult> TestVersionOf(const std::string& commit, TestVersion version, SearchEffort effort);
   absl::StatusOr<CommitResult> BuildAndReplay(const TestSupply& supply, SearchEffort effort);
-  absl::StatusOr<ChildAnswer> Build(const Preparation& preparation, const CommitJob& job);
+  absl::Status Build(const Preparation& preparation, const CommitJob& job, std::string* output);
 
   PrivateCheckout& checkout_;
   const TestFiles& files_;

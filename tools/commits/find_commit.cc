@@ -128,6 +128,10 @@ class CommitFinder {
         CommitInWords(commit, details)));
     absl::StatusOr<CommitResult> result = tester_.Test(commit, version, effort);
     progress.Clear();
+    if (absl::IsCancelled(result.status()) && !result.status().message().empty()) {
+      console_.Print(Concat("Stopped while building ", CommitInWords(commit, details),
+                            ". To skip a build that hangs, begin its command with `timeout SECONDS`.\n"));
+    }
     if (!result.ok()) return result;
     found_.tested.push_back(*result);
     console_.PrintLines(ProgressLineOf(*result, details, console_.columns));

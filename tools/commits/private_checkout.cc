@@ -11,7 +11,6 @@
 #include <filesystem>
 #include <utility>
 
-#include "sim/base/check.h"
 #include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
@@ -52,6 +51,8 @@ absl::StatusOr<PrivateCheckout> PrivateCheckout::Create(const std::string& origi
                                                         const Console& console) {
   UnsetRepositoryVariables();
   PrivateCheckout checkout;
+  checkout.secrets_ = MaskerOf(CallersSecrets());  // a build gets all of gyre's environment
+  for (const Secret& secret : WithSecrets(config).value_or(config).secrets) checkout.secrets_.AddSecret(secret.value);
   const bool has_view =
       MachineView::Prepare(HasContainers(config.nodes) || HasNode(config, &NodeTraits::creates_containers));
   absl::StatusOr<OwnedDirectory> directory = OwnedDirectory::CreateTemporary("gyre-checkout-");
@@ -172,15 +173,13 @@ absl::Status PrivateCheckout::Supply(const TestSupply& supply) {
   return absl::OkStatus();
 }
 
-absl::Status PrivateCheckout::CheckCanBuild(const Preparation& preparation) const {
-  if (view_ != nullptr || preparation.command.empty()) return absl::OkStatus();
-  return absl::PermissionDeniedError(
-      "This machine denies namespaces, so the prepare command of an older commit could change your real files. gyre "
-      "has built nothing. Allow namespaces (see `gyre doctor`).");
-}
-
-absl::StatusOr<ChildAnswer> PrivateCheckout::Build(const Preparation& preparation, RealDeadline deadline) const {
-  CHECK(view_ != nullptr);
+absl::Status PrivateCheckout::Build(const Preparation& preparation, RealDeadline deadline, std::string* output) const {
+  if (preparation.command.empty()) return absl::OkStatus();
+  if (view_ == nullptr) {
+    return absl::ResourceExhaustedError(
+        "This machine denies namespaces, so the prepare command of an older commit could change your real files. gyre "
+        "has built nothing. Allow namespaces (see `gyre doctor`).");
+  }
   const auto build = [&] {
     mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);  // a container may keep the outer one
     if (geteuid() != user_) EnterUserNamespaceAs(user_, group_);
@@ -188,9 +187,16 @@ absl::StatusOr<ChildAnswer> PrivateCheckout::Build(const Preparation& preparatio
     int status = -1;
     while (shell > 0 && wait(&status) != shell) {  // process 1 reaps the orphans too
     }
-    return status == 0 ? kBuilt : "";
+    return status == 0 ? "built" : "";
   };
-  return RunSupervised(build, deadline, CLONE_NEWNS | CLONE_NEWPID);
+  const absl::StatusOr<ChildAnswer> child = RunSupervised(build, deadline, CLONE_NEWNS | CLONE_NEWPID);
+  if (absl::IsCancelled(child.status())) return absl::CancelledError("A build was stopped.");
+  if (!child.ok()) return child.status();
+  std::string command = preparation.command;
+  *output = child->output;
+  for (std::string* text : {&command, output}) secrets_.Mask(text);
+  return child->answer.empty() ? absl::AbortedError(Concat("`", EscapeForTerminal(command), "` fails"))
+                               : absl::OkStatus();
 }
 
 Recorded PrivateCheckout::RunInCopy(Recorded recorded) const {

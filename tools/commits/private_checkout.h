@@ -20,6 +20,7 @@
 #include "tools/commits/git.h"
 #include "tools/commits/supervised_child.h"
 #include "tools/commits/test_files.h"
+#include "tools/secrets/value_masker.h"
 #include "tools/workflow/saved_test.h"
 
 namespace gyre {
@@ -37,11 +38,9 @@ class PrivateCheckout {
   absl::Status Supply(const TestSupply& supply);
   void RemoveSupplied();
 
-  // An error says that there is no view to build in.
-  absl::Status CheckCanBuild(const Preparation& preparation) const;
-  // The answer is kBuilt if the command succeeds. REQUIRES: CheckCanBuild.
-  static constexpr char kBuilt[] = "built";
-  absl::StatusOr<ChildAnswer> Build(const Preparation& preparation, RealDeadline deadline) const;
+  // Runs the command, if any. `output` gets what it prints, with secrets masked. The error is "aborted" if the command
+  // fails, "cancelled" as in RunSupervised, and "resource exhausted" if there is no view to build in.
+  absl::Status Build(const Preparation& preparation, RealDeadline deadline, std::string* output) const;
   // The run with the files of the copy. Call it after Supply, because it looks for the programs' interpreters.
   Recorded RunInCopy(Recorded recorded) const;
 
@@ -62,6 +61,7 @@ class PrivateCheckout {
   std::optional<OwnedDirectory> directory_;  // has the copy, and the changes to the view
   std::unique_ptr<MachineView> view_;        // ends before that directory is removed
   Relocation move_;
+  ValueMasker secrets_;
   uid_t user_ = geteuid();  // outside the view
   gid_t group_ = getegid();
   std::vector<Git> repositories_;      // the main one, then the submodules; a parent comes before its children

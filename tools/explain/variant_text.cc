@@ -104,7 +104,8 @@ std::string DescribeOtherFailure(const SavedFailure& saved, const RunSummary& ru
 
 std::string DescribeCalibration(const SavedFailure& saved) {
   if (saved.variants == 0) return "";
-  return Concat(saved.failing.size(), " of ", Counted(saved.variants, "variant"), " fail too.\n");
+  return Concat(saved.failing.size(), " of ", Counted(saved.variants, "variant"),
+                saved.variants == 1 ? " fails too.\n" : " fail too.\n");
 }
 
 std::string DescribeSearch(const VariantSearch& search, const SavedFailure& saved) {

@@ -170,7 +170,8 @@ absl::StatusOr<std::vector<std::string>> MakeShareable(SeedFile* seed, const Con
   may_quote = may_quote && file.empty();
   if (!file.empty() && seed->story.empty() && record.result.valid == Validity::kInvalid) {
     *notes += Concat("The seed file does not quote the failure, because the run read the uncommitted file ",
-                     ShellWord(file.substr(file.rfind('/') + 1)), ". --story adds a description.\n");
+                     ShellWord(IsInSystemDirectory(file) ? file : file.substr(file.rfind('/') + 1)),
+                     ". --story adds a description.\n");
   }
   KeepSharedText(may_quote ? &found->run.record.result : nullptr, seed);
   return needed;

@@ -82,6 +82,9 @@ constexpr WriteOperand kWriteOperands[] = {
     {SYS_fremovexattr, Write::kChanges, 0, kNoArgument},
     {SYS_fsetxattr, Write::kChanges, 0, kNoArgument},
     {SYS_futimesat, Write::kChanges, 0, 1},
+    {SYS_getcwd, Write::kNone, kNoArgument, kNoArgument},
+    {SYS_getpeername, Write::kNone, kNoArgument, kNoArgument},
+    {SYS_getsockname, Write::kNone, kNoArgument, kNoArgument},
     {SYS_getxattr, Write::kNone, kNoArgument, 0},
     {SYS_inotify_add_watch, Write::kNone, kNoArgument, 1},
     {SYS_ioctl, Write::kChanges, 0, kNoArgument},
@@ -238,6 +241,23 @@ int ReplacePath(Call& call, const WriteOperand& operand, const std::string& path
   return 0;
 }
 
+// Runs at the exit of a call that may return the path of a private file, and removes `root` from that path.
+void HideRootInResult(Call& call, const std::string& root) {
+  const bool is_socket = call.nr == SYS_getpeername || call.nr == SYS_getsockname;
+  const uint64_t at = call.args[call.nr == SYS_getcwd ? 0 : call.nr == SYS_readlinkat ? 2 : 1];
+  const size_t start = is_socket ? offsetof(sockaddr_un, sun_path) : 0;
+  auto size = static_cast<socklen_t>(call.result());
+  if (call.result() < 0 || (is_socket && !ReadValue(call.pid(), call.args[2], &size))) return;
+  std::string bytes(size, '\0');
+  if (size <= start || !ReadMemory(call.pid(), at, bytes.data(), size) || !bytes.substr(start).starts_with(root + "/"))
+    return;
+  bytes.erase(start, root.size());
+  WriteMemory(call.pid(), at, bytes.data(), bytes.size());
+  size = static_cast<socklen_t>(bytes.size());
+  if (is_socket) WriteValue(call.pid(), call.args[2], size);
+  if (!is_socket) call.SetResult(size);
+}
+
 void AddRealPath(const std::string& path, std::vector<std::string>* paths) {
   std::error_code error;
   const fs::path real = path.starts_with('/') ? fs::weakly_canonical(path, error) : fs::path();
@@ -352,8 +372,8 @@ WriteGuard::Target WriteGuard::FindTarget(const Call& call, const Request& reque
                   rest);
   }
   const bool was_private = root_.Has(start) || root_.Has(request.path);
-  target.is_elsewhere =
-      (target.is_elsewhere || was_private || root_.Has(target.path)) && target.path != start + request.path;
+  const bool is_as_written = target.path == start + request.path.substr(request.path.starts_with("./") ? 2 : 0);
+  target.is_elsewhere = (target.is_elsewhere || was_private || root_.Has(target.path)) && !is_as_written;
   return target;
 }
 
@@ -384,6 +404,10 @@ int WriteGuard::CheckWrite(Call& call, const Request& request, Target* target) {
 }
 
 int WriteGuard::Check(Call& call) {
+  if (call.nr == SYS_getcwd || call.nr == SYS_getpeername || call.nr == SYS_getsockname || call.nr == SYS_readlink ||
+      call.nr == SYS_readlinkat) {
+    call.AtExit([root = root_.directory()](Call& made) { HideRootInResult(made, root); });
+  }
   size_t lent = 0;
   for (const WriteOperand& operand : kWriteOperands) {
     if (static_cast<uint64_t>(operand.nr) != call.nr) continue;

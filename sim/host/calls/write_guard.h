@@ -13,7 +13,8 @@
 
 namespace gyre {
 
-// Whether the system call takes a path, or can change a file without a file descriptor that is open for writing.
+// Whether the system call takes or returns a path, or can change a file without a file descriptor that is open for
+// writing.
 bool IsGuarded(uint64_t nr);
 
 class WriteGuard {

@@ -22,6 +22,7 @@
 #include "sim/host/calls/process.h"
 #include "sim/host/calls/signal.h"
 #include "sim/host/calls/timer.h"
+#include "sim/host/calls/write_guard.h"
 #include "sim/host/code/image.h"
 #include "sim/host/files/test_reports.h"
 #include "sim/host/pauses/line_stops.h"
@@ -29,6 +30,7 @@
 #include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
+#include "sim/host/tracee/start_arguments.h"
 
 namespace gyre {
 namespace {
@@ -186,6 +188,8 @@ void OnExec(NodeState& node, Thread& thread) {
   process.pidfd = ScopedFd(static_cast<int>(syscall(SYS_pidfd_open, process.pid, 0)));
   ReleaseVforkParent(node, process);
   PrepareImage(node, thread);
+  // The interpreter of a script gets the path that the guard has replaced.
+  if (node.guard != nullptr) StripStartArguments(thread, node.guard->root().directory());
   RequestTestReport(node, thread);
   if (node.lines != nullptr) node.lines->OnExec(thread);
   if (node.runner != nullptr) node.runner->OnExec(thread);

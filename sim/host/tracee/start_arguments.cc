@@ -54,6 +54,15 @@ bool InsertStartArgument(Thread& thread, size_t position, const std::string& arg
   return WriteStartVectors(thread, words, text, strings);
 }
 
+void StripStartArguments(const Thread& thread, const std::string& prefix) {
+  const std::vector<std::string> arguments = ReadStartArguments(thread);
+  for (size_t i = 0; i < arguments.size(); ++i) {
+    const uint64_t slot = thread.regs.stack() + 8 * (i + 1);
+    if (uint64_t text = 0; arguments[i].starts_with(prefix) && ReadValue(thread.process->pid, slot, &text))
+      WriteValue(thread.process->pid, slot, text + prefix.size());
+  }
+}
+
 bool PrependToStartVariable(Thread& thread, const std::string& name, const std::string& entry, char separator) {
   constexpr size_t kMaxVariableBytes = 128 << 10;  // the kernel's limit
   std::vector<uint64_t> words = StartVectors(thread.process->pid, thread.regs.stack());

@@ -14,6 +14,8 @@ namespace gyre {
 std::vector<std::string> ReadStartArguments(const Thread& thread);
 // The new argument gets the index `position`, from 1.
 bool InsertStartArgument(Thread& thread, size_t position, const std::string& argument);
+// Removes `prefix` from each argument that begins with it.
+void StripStartArguments(const Thread& thread, const std::string& prefix);
 // Adds a first entry to an environment variable that is a list.
 bool PrependToStartVariable(Thread& thread, const std::string& name, const std::string& entry, char separator);
 

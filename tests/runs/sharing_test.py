@@ -197,14 +197,15 @@ class Sharing(runs.RunsTestCase):
     def test_an_inherited_connection_string_is_needed_only_if_the_failure_reads_it(self):
         self.env["DB_URL"] = "jdbc:postgresql://db/shop?password=Invented55Word"
         self.track("test.sh", '#!/bin/sh\necho "error: ${DB_URL#*=}"; case $1$DB_URL in any*|jdbc*) exit 1; esac\n')
-        self.sh("gyre run --seed 1 -- ./test.sh; gyre save store/latest needs.json --nearby 0")
+        self.sh("gyre run --seed 1 -- ./test.sh; gyre save store/latest needs.json --nearby 0 && cp -rL store/latest store/needs")
         self.sh("gyre run --seed 1 -- ./test.sh any; gyre save store/latest any.json --nearby 0")
         self.assertNotIn("Invented55", self.sh("gyre replay any.json --store store", status=1))
         self.sh("grep -r Invented55 store *.json", status=1)
         del self.env["DB_URL"]
         self.sh("gyre replay store/latest", status=1)
         self.sh("gyre replay any.json", status=1)
-        self.assertIn("needs DB_URL", self.sh("gyre replay needs.json", status=254))
+        for place in "needs.json", "store/needs":
+            self.assertIn("needs DB_URL", self.sh(f"gyre replay {place}", status=254))
 
     def test_a_stored_history_keeps_two_secrets_apart(self):
         self.env |= {"A_TOKEN": "Invented55First", "B_TOKEN": "Invented55Other"}

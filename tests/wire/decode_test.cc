@@ -103,6 +103,7 @@ TEST_CASE("a secret is masked in its escaped forms and its parts") {
       {"Server=db;Password=Invented55;Encrypt=true", "Invented55;Encrypt=true", "***;Encrypt=true"},
       {"https://localhost:8080/Invented55", "https://localhost:8080/a Invented55", "https://localhost:8080/a ***"},
       {"-----A\nInvented55First\nInvented55Other\n", "Invented55Other", "***"},
+      {"Invented55", "SW52ZW50ZWQ1NQ== YXBwOkludmVudGVkNTU= dXNlcjpJbnZlbnRlZDU1", "***Q== YXBwOk***U= dXNlcjp***"},
       {"Invented55", "100% \\u12 \\x \\", "100% \\u12 \\x \\"},
   };
   for (const Row& row : rows) {

@@ -94,6 +94,12 @@ std::vector<Secret> WithPasswords(const std::vector<Secret>& secrets) {
   return all;
 }
 
+absl::Status MissingSecretsError(const std::vector<std::string>& names) {
+  return absl::FailedPreconditionError(Concat("This run needs ", EscapeForTerminal(absl::StrJoin(names, ", ")),
+                                              ": gyre does not store secrets. Set ", names.size() == 1 ? "it" : "them",
+                                              " in the environment."));
+}
+
 }  // namespace
 
 std::string PlaceholderOf(const Secret& secret) { return Concat("{{secret:", secret.name, ":", secret.checksum, "}}"); }
@@ -220,9 +226,15 @@ absl::StatusOr<std::vector<Secret>> FindSecrets(const std::vector<Secret>& store
     secrets.back().inherited_size = secret.inherited_size;
   }
   if (missing.empty()) return secrets;
-  return absl::FailedPreconditionError(Concat("This run needs ", EscapeForTerminal(absl::StrJoin(missing, ", ")),
-                                              ": gyre does not store secrets. Set ",
-                                              missing.size() == 1 ? "it" : "them", " in the environment."));
+  return MissingSecretsError(missing);
+}
+
+absl::Status CheckInheritedSecrets(const std::vector<Secret>& stored) {
+  std::vector<std::string> missing;
+  for (const Secret& secret : stored) {
+    if (secret.inherited_size > 0 && std::getenv(secret.name.c_str()) == nullptr) missing.push_back(secret.name);
+  }
+  return missing.empty() ? absl::OkStatus() : MissingSecretsError(missing);
 }
 
 }  // namespace gyre

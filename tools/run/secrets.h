@@ -46,5 +46,7 @@ std::vector<Secret> SecretsIn(const Json& config);
 
 // The same secrets with today's values, from the shell or from their files. An error names those that are missing.
 absl::StatusOr<std::vector<Secret>> FindSecrets(const std::vector<Secret>& stored);
+// The same error for the inherited secrets that FindSecrets replaces with blanks.
+absl::Status CheckInheritedSecrets(const std::vector<Secret>& stored);
 
 }  // namespace gyre

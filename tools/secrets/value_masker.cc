@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "sim/base/concat.h"
 #include "sim/base/utf8.h"
 #include "tools/secrets/masking.h"
@@ -49,6 +50,12 @@ size_t DecodeFirst(std::string_view text, std::string* decoded) {
   return backslashes + 1;
 }
 
+// The digits of base64 that depend only on `value`, if it follows `offset` other bytes, as in HTTP's "user:password".
+std::string InBase64(const std::string& value, size_t offset) {
+  const size_t first = (offset * 4 + 2) / 3;
+  return absl::Base64Escape(std::string(offset, '\0') + value).substr(first, (offset + value.size()) * 4 / 3 - first);
+}
+
 }  // namespace
 
 std::string WithoutEscapes(std::string_view text, std::vector<size_t>* offsets) {
@@ -71,14 +78,16 @@ void ValueMasker::Add(std::string_view value) {
   // The letters x are a blank.
   if (value.find_first_not_of("*.0123456789x") == std::string_view::npos) return;
   ++count_;
-  for (const std::string& form : {std::string(value), WithoutEscapes(value)}) {
-    if (form.size() < kPartBytes) continue;
-    auto& values = StartOf(form).values;
-    const auto place = std::ranges::partition_point(values, [&](const auto& each) {
-      return each.first.size() == form.size() ? each.first < form : each.first.size() > form.size();
-    });
-    if (place == values.end() || place->first != form) values.emplace(place, form, count_);
-  }
+  for (const std::string& form : {std::string(value), WithoutEscapes(value)}) AddForm(form);
+}
+
+void ValueMasker::AddForm(const std::string& form) {
+  if (form.size() < kPartBytes) return;
+  auto& values = StartOf(form).values;
+  const auto place = std::ranges::partition_point(values, [&](const auto& each) {
+    return each.first.size() == form.size() ? each.first < form : each.first.size() > form.size();
+  });
+  if (place == values.end() || place->first != form) values.emplace(place, form, count_);
 }
 
 void ValueMasker::AddSecret(std::string_view value) {
@@ -97,9 +106,10 @@ void ValueMasker::AddSecret(std::string_view value) {
     const uint32_t before = count_;
     Add(password);
     for (const std::string& form : {password, WithoutEscapes(password)}) {
-      for (size_t at = 0; count_ > before && at + kPartBytes <= form.size(); ++at) {
+      if (count_ == before || form.size() < kPartBytes) continue;
+      for (size_t at = 0; at + kPartBytes <= form.size(); ++at)
         StartOf(std::string_view(form).substr(at)).part_of = count_;
-      }
+      for (size_t offset = 0; offset < 3; ++offset) AddForm(InBase64(form, offset));
     }
   }
 }

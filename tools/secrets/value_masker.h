@@ -27,8 +27,8 @@ class ValueMasker {
  public:
   // Ignores a value that is too short to be told from ordinary text, and a number.
   void Add(std::string_view value);
-  // Also masks the parts of the value, because programs and gyre cut and wrap long texts. In a connection string, only
-  // the password has such parts.
+  // Also masks the value in base64, and its parts, because programs and gyre cut and wrap long texts. In a connection
+  // string, only the password has such parts.
   void AddSecret(std::string_view value);
   // A JSON string that equals `name` is never masked.
   void KeepInJson(const std::string& name) {
@@ -54,6 +54,7 @@ class ValueMasker {
     bool is_whole = false;
   };
 
+  void AddForm(const std::string& form);  // of the latest value
   Start& StartOf(std::string_view text);
   static void Append(const Match& match, std::vector<Match>* matches);
   // Both return ascending matches that do not overlap.

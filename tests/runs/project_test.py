@@ -231,5 +231,15 @@ class Replays(ProjectCase):
         self.assertIn("ran the new db", self.gyre("sweep", *stack, "--against", "./server", status=2).out)
 
 
+class LargeFiles(runs.RunsTestCase):
+    def test_the_first_write_is_one_system_call(self):
+        """Its open copies the file, which takes long enough for gyre to suspect a spin loop."""
+        self.write("large", "x" * (100 << 20))
+        script = "import threading, time; threading.Thread(target=time.sleep, args=[1]).start(); open('large', 'r+')"
+        self.gyre("run", "--seed", "1", "--", "/usr/bin/python3", "-S", "-c", script, status=0)
+        done = self.gyre("replay", "--strace", "test", "--strict", status=0)
+        self.assertEqual((done.out + done.err).count('"large", O_RDWR'), 1)
+
+
 if __name__ == "__main__":
     unittest.main()

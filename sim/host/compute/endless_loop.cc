@@ -43,6 +43,7 @@
 #include "sim/host/arch/data_flow.h"
 #include "sim/host/arch/debug_registers.h"
 #include "sim/host/arch/instructions.h"
+#include "sim/host/calls/write_guard.h"
 #include "sim/host/compute/known_loops.h"
 #include "sim/host/compute/loop_counter.h"
 #include "sim/host/compute/round_footprint.h"
@@ -384,23 +385,27 @@ RunTime::RunTime(const Thread& thread, bool looks_early, bool is_lone, bool is_u
       fewest_steps_(std::max(kFewestSteps, 2 * thread.loop_steps)),
       was_in_loop_(thread.loop_steps > 0 || !thread.loop_code.empty()),
       begin_(Computed()),
+      user_begin_(was_in_loop_ && !IsGuarded(thread.regs.call()) ? -1 : UserTime()),
       next_(was_in_loop_     ? 0
             : is_undisturbed ? kFirstUndisturbedLook
             : is_lone        ? kFirstLook
                              : kFirstEarlyLook) {}
 
 // An undisturbed thread is timed in user mode only, so that a look does not cut short a long system call.
-int64_t RunTime::Computed() const {
+int64_t RunTime::Computed() const { return is_undisturbed_ ? UserTime() : ComputedBy(process_); }
+
+int64_t RunTime::UserTime() const {
   // The encoding is that of the kernel's posix-timers.h.
   const auto user_clock = static_cast<clockid_t>(~static_cast<uint32_t>(process_) << 3 | 1);
   timespec time{};
-  if (!is_undisturbed_ || clock_gettime(user_clock, &time) != 0) return ComputedBy(process_);
-  return time.tv_sec * kSecond + time.tv_nsec;
+  return clock_gettime(user_clock, &time) == 0 ? time.tv_sec * kSecond + time.tv_nsec : ComputedBy(process_);
 }
 
 bool RunTime::IsToBeLookedAt() {
   const int64_t passed = Computed() - begin_;
-  if (passed < next_) return false;
+  // Without time in user mode, the thread may still be in the call of its last stop, such as an open for which
+  // overlayfs copies a large file. A look would restart that call, and the restart would count as another one.
+  if (passed < next_ || UserTime() == user_begin_) return false;
   is_early_ = passed < kFirstLook && !was_in_loop_;
   next_ = is_early_ ? std::min(passed * kEarlyLookGrowth, kFirstLook) : std::max(passed * 2, kFirstLook);
   look_end_ = WallNow() + passed / (is_undisturbed_ ? 100 : 20);

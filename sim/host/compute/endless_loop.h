@@ -38,6 +38,7 @@ class RunTime {
 
  private:
   int64_t Computed() const;
+  int64_t UserTime() const;
 
   static constexpr size_t kFewestSteps = 2000;
   static constexpr int64_t kFirstLook = 200'000'000;
@@ -53,6 +54,7 @@ class RunTime {
   const bool was_in_loop_;
   bool is_early_ = false;
   const int64_t begin_;
+  const int64_t user_begin_;  // -1: a look need not wait for time in user mode
   int64_t next_;          // after `begin_`
   int64_t look_end_ = 0;
 };

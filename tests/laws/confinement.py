@@ -110,7 +110,8 @@ class Layout:
         self.sh(f"git add -A && git commit -qm '{subject}'")
 
     def create_repository(self) -> None:
-        self.write(self.home / ".gitconfig", '[user]\nname = a\nemail = a@example.org\n[protocol "file"]\nallow = always\n')
+        self.write(self.home / ".gitconfig", '[user]\nname = a\nemail = a@example.org\n[protocol "file"]\nallow = always\n'
+                   "[maintenance]\nauto = false\n")
         self.app.mkdir(parents=True)
         os.symlink(self.app.parent, self.home / "link")
         form = self.case["repository"]

@@ -241,21 +241,28 @@ int ReplacePath(Call& call, const WriteOperand& operand, const std::string& path
   return 0;
 }
 
-// Runs at the exit of a call that may return the path of a private file, and removes `root` from that path.
+// Removes `root` from the result of a call that may return the path of a private file. A result that fills its buffer
+// stays, so that the program tries a larger one.
 void HideRootInResult(Call& call, const std::string& root) {
   const bool is_socket = call.nr == SYS_getpeername || call.nr == SYS_getsockname;
-  const uint64_t at = call.args[call.nr == SYS_getcwd ? 0 : call.nr == SYS_readlinkat ? 2 : 1];
-  const size_t start = is_socket ? offsetof(sockaddr_un, sun_path) : 0;
-  auto size = static_cast<socklen_t>(call.result());
-  if (call.result() < 0 || (is_socket && !ReadValue(call.pid(), call.args[2], &size))) return;
-  std::string bytes(size, '\0');
-  if (size <= start || !ReadMemory(call.pid(), at, bytes.data(), size) || !bytes.substr(start).starts_with(root + "/"))
-    return;
-  bytes.erase(start, root.size());
-  WriteMemory(call.pid(), at, bytes.data(), bytes.size());
-  size = static_cast<socklen_t>(bytes.size());
-  if (is_socket) WriteValue(call.pid(), call.args[2], size);
-  if (!is_socket) call.SetResult(size);
+  if (!is_socket && call.nr != SYS_getcwd && call.nr != SYS_readlink && call.nr != SYS_readlinkat) return;
+  const size_t slot = call.nr == SYS_getcwd ? 0 : call.nr == SYS_readlinkat ? 2 : 1;
+  const uint64_t buffer = call.args[slot];
+  const uint64_t size_argument = call.args[slot + 1];  // for a socket, the address of the size
+  auto capacity = static_cast<socklen_t>(size_argument);
+  if (is_socket && !ReadValue(call.pid(), size_argument, &capacity)) return;
+  call.AtExit([=](Call& made) {
+    auto size = static_cast<socklen_t>(made.result());
+    if (made.result() < 0 || (is_socket && !ReadValue(made.pid(), size_argument, &size))) return;
+    const size_t start = is_socket ? offsetof(sockaddr_un, sun_path) : 0;
+    std::string bytes(size, '\0');
+    if (size <= start || size >= capacity || !ReadMemory(made.pid(), buffer, bytes.data(), size)) return;
+    if (!bytes.substr(start).starts_with(root + "/")) return;
+    size -= static_cast<socklen_t>(root.size());
+    WriteMemory(made.pid(), buffer, bytes.erase(start, root.size()).data(), size);
+    if (is_socket) WriteValue(made.pid(), size_argument, size);
+    if (!is_socket) made.SetResult(size);
+  });
 }
 
 void AddRealPath(const std::string& path, std::vector<std::string>* paths) {
@@ -404,10 +411,7 @@ int WriteGuard::CheckWrite(Call& call, const Request& request, Target* target) {
 }
 
 int WriteGuard::Check(Call& call) {
-  if (call.nr == SYS_getcwd || call.nr == SYS_getpeername || call.nr == SYS_getsockname || call.nr == SYS_readlink ||
-      call.nr == SYS_readlinkat) {
-    call.AtExit([root = root_.directory()](Call& made) { HideRootInResult(made, root); });
-  }
+  HideRootInResult(call, root_.directory());
   size_t lent = 0;
   for (const WriteOperand& operand : kWriteOperands) {
     if (static_cast<uint64_t>(operand.nr) != call.nr) continue;

@@ -337,6 +337,16 @@ class TheCheckout(Repository):
             self.assert_finds("bug", "--prepare deps/connect")
 
     @runs.long
+    def test_a_home_in_a_containers_overlay(self):
+        """Linux stacks only two overlays, and the node needs one of them."""
+        self.commit("first", {"limit.py": CORRECT, "test_limit.py": "import os\nopen(os.path.expanduser('~/log'), 'x')\n" + SUITE + NEW_CASE})
+        self.commit("bug", {"limit.py": BUG})
+        mount = "cd .. && mkdir lower upper work && cp -r app lower && mount -t overlay -o lowerdir=lower,upperdir=upper,workdir=work,userxattr x home"
+        search = f"cd home/app && {{ {UNITTEST}; gyre bisect store/latest --commits --nearby 0 --json; }}"
+        printed = self.sh(f"{' '.join(runs.OWN_NAMESPACES)} sh -c '{mount} && {search}'")
+        self.assertEqual(json.loads(printed.splitlines()[-1])["bad"]["subject"], "bug")
+
+    @runs.long
     def test_an_old_program_never_runs_for_another_commit(self):
         self.commit("first", {"node.py": NODE, "limit.py": CORRECT, "build": BUILD.replace("built", "built-old")})
         self.commit("new name", {"build": BUILD})

@@ -194,7 +194,6 @@ std::string HintForCommand(const RunConfig& config, const RunResult& result) {
   const auto is_printed = [&](std::string_view words) { return printed->AsString().find(words) != std::string::npos; };
   if (printed == nullptr) return "";
   if (is_printed("Read-only file system") || is_printed("read-only file system")) {
-    // A cache would be the real directory here.
     if (std::ranges::count(result.simulation.findings, "read-only-file", &RunFinding::kind) > 0) {
       return "Hint: without namespaces, the command runs in a copy of your project, and your real files are read-only. "
              "Use a relative path, or allow namespaces (see gyre doctor).\n";

@@ -129,7 +129,7 @@ class Layout:
 
     def create(self) -> None:
         self.create_repository()
-        for path in (self.home / ".cache/model", self.home / ".profile", self.home / "disk/empty", self.top / "disk/photo", "../notes",
+        for path in (self.home / ".cache/model", self.home / ".profile", self.home / "disk/empty", self.top / "disk/photo", self.app / "../notes",
                      self.home / "data/old/rows", self.temporary / "upload", Path(self.env["TMPDIR"]) / "other"):
             self.write(path, "a week of work\n")
         (self.home / "builds").mkdir()

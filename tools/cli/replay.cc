@@ -247,10 +247,8 @@ class Replay {
     }
     // A blank in place of a secret may have removed the failure.
     const absl::Status has_secrets = CheckInheritedSecrets(recorded.record.config.secrets);
-    if (!has_secrets.ok() && recorded.failure.has_value() && !Interrupted() &&
-        MatchOf(recorded.failure->identity, run->record.result, true) != FailureMatch::kSame) {
+    if (!has_secrets.ok() && recorded.failure.has_value() && run->status != ExitStatus::kInvalid && !Interrupted())
       return Refuse(has_secrets, ExitStatus::kUsage);
-    }
     if (FindsDecidingVariant(recorded, config, *run)) return std::nullopt;
     if (entry.has_value()) return Store(recorded, config, &**entry, &*run);
     // The stored run is only named if this was the same run.

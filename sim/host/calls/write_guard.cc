@@ -353,7 +353,7 @@ WriteGuard::Target WriteGuard::FindTarget(const Call& call, const Request& reque
     const std::string name = rest.substr(0, slash);
     rest.erase(0, slash == std::string::npos ? slash : slash + 1);
     if (name.empty()) continue;
-    if (!target.exists) return {.is_elsewhere = root_.Has(target.path), .error = ENOENT};
+    if (!target.exists) return {.is_elsewhere = target.is_elsewhere || root_.Has(target.path), .error = ENOENT};
     if (name == ".." && root_.ShownPathOf(target.path) != root_.ShownPathOf(root)) {
       target.is_elsewhere = target.is_elsewhere || root_.Has(target.path);
       rest = Concat(fs::path(root_.ShownPathOf(std::exchange(target.path, "/"))).parent_path().native(), "/", rest);
@@ -366,7 +366,7 @@ WriteGuard::Target WriteGuard::FindTarget(const Call& call, const Request& reque
                                                         : fs::read_symlink(next, error);
     const int failure = std::exchange(error, {}).value();
     if (failure != 0 && failure != EINVAL && failure != ENOENT)
-      return {.is_elsewhere = root_.Has(next), .error = failure};
+      return {.is_elsewhere = target.is_elsewhere || root_.Has(next), .error = failure};
     if (failure != 0 || (slash == std::string::npos && !request.follows)) {
       target = {next, failure != ENOENT, target.is_elsewhere};
       continue;

@@ -89,7 +89,7 @@ endif
 #   hot_test_code  unit tests that compute a lot
 #   cold_code      runs once for each command or each run; also the other unit tests
 #   tool_code      the same, in tools/run and above it
-#   guest_code     the programs of tests/guests
+#   guest_code     the programs of tests/programs/guests
 optimization = get_option('optimization')
 cold_optimization = optimization
 if get_option('quick_build') and optimization in ['1', '2']
@@ -107,7 +107,7 @@ foreach name, how : {
   'hot_test': ['sim/base/precompiled.h', optimization, []],
   'cold': ['sim/base/precompiled.h', cold_optimization, []],
   'tool': ['tools/run/precompiled.h', cold_optimization, []],
-  'guest': ['tests/guests/guests.h', '0', []],
+  'guest': ['tests/programs/guests/guests.h', '0', []],
 }
   arguments = {'include_directories': root, 'override_options': ['optimization=' + how[1]], 'cpp_args': how[2]}
   if get_option('precompiled_headers') and has_system_absl and not meson.is_subproject()
@@ -120,13 +120,13 @@ foreach name, how : {
   set_variable(name + '_code', arguments)
 endforeach
 
-# One target a folder; the layers of docs/internals/architecture.md and nothing else (tests/tidy checks the includes).
+# One target a folder; the layers of docs/internals/architecture.md and nothing else (tests/hygiene/tidy checks the includes).
 subdir('sim')
 subdir('checkers')
 subdir('workloads')
 subdir('workloads/sdk')
 subdir('tools')
-sanitizer_options = get_option('b_sanitize') == 'none' ? [] : files('tests/sanitize/options.cc')
+sanitizer_options = get_option('b_sanitize') == 'none' ? [] : files('tests/hygiene/sanitize/options.cc')
 # Here and not in tools/, so that it is build/gyre, as all texts call it.
 # The linker keeps the first copy of each template instance, so the optimized libraries come first.
 gyre = executable('gyre', 'tools/cli/main.cc', sanitizer_options, kwargs: hot_code, dependencies: cli,

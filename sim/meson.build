@@ -1,4 +1,4 @@
-# One library for each directory, from the bottom up. tests/tidy checks that includes point downwards.
+# One library for each directory, from the bottom up. tests/hygiene/tidy checks that includes point downwards.
 embed_program = [find_program('python3'), files('init/embed.py')]
 subdir('base')
 subdir('history')

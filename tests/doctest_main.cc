@@ -15,8 +15,8 @@ bool IsSelected(const std::string& part) {
   return (" " + std::string(parts != nullptr ? parts : "long") + " ").find(" " + part + " ") != std::string::npos;
 }
 
-// Prints the CPU time of the slower cases for tests/tiers/costs.py, and the cases that did not check anything for
-// tests/skips/count.py.
+// Prints the CPU time of the slower cases for tests/hygiene/tiers/costs.py, and the cases that did not check anything
+// for tests/hygiene/skips/count.py.
 class CaseReporter : public doctest::IReporter {
  public:
   explicit CaseReporter(const doctest::ContextOptions& /*options*/) {}

@@ -1,4 +1,4 @@
-# One library for each directory, from the bottom up. tests/tidy checks that includes point downwards.
+# One library for each directory, from the bottom up. tests/hygiene/tidy checks that includes point downwards.
 subdir('secrets')
 subdir('base')
 subdir('containers/images')

@@ -22,8 +22,8 @@ struct WorkloadRow {
   const char* operations;  // what clients do, as a phrase for the documentation
   // Judges the history of a run.
   Verdict (*check)(const History& history, const CheckOptions& options);
-  // A small history that `check` must find invalid, in the notation of tests/checkers/notation.h; process 9 reads at
-  // the end. Tests of all checkers begin with it.
+  // A small history that `check` must find invalid, in the notation of tests/unit/checkers/notation.h; process 9 reads
+  // at the end. Tests of all checkers begin with it.
   const char* wrong_history;
   const char* form;  // of its histories, as in Judge
   // What an operation does, for people: a line "f: phrase" for each f. {} is its value, {1.0} a part of it, {2.1|2} the

@@ -20,7 +20,7 @@ jobs:
           docker run --rm --env GYRE_SOURCE_URL --volume "$PWD:/source" --workdir /source debian:12 sh -ec '
             apt-get update
             tools/install-packages mkdocs mkdocs-material
-            python3 tests/site/site_test.py
+            python3 tests/hygiene/site/site_test.py
             mkdocs build --config-file docs/site/mkdocs.yml'
       - uses: actions/upload-pages-artifact@v5
         with:

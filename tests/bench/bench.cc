@@ -23,7 +23,7 @@
 #include "tests/bench/histories.h"
 #include "tests/bench/kafka_history.h"
 #include "tests/bench/measured_run.h"
-#include "tests/sim/test_nodes.h"
+#include "tests/unit/sim/test_nodes.h"
 
 namespace gyre {
 namespace {
@@ -58,16 +58,16 @@ struct EchoProgram {
   std::string language;
   std::vector<std::string> argv;
 
-  // Those of tests/nodes that are built here or have their interpreter.
+  // Those of tests/programs/nodes that are built here or have their interpreter.
   bool IsHere() const { return access(argv[0].c_str(), X_OK) == 0; }
 };
 
 EchoProgram ProgramIn(std::string_view language) {
-  const std::string source = GYRE_SOURCE "/tests/nodes";
+  const std::string source = GYRE_SOURCE "/tests/programs/nodes";
   if (language == "Plain C++") return {"Plain C++", {Built("volley"), "0"}};
-  if (language == "C++") return {"C++", {Built("tests/nodes/cpp-echo")}};
-  if (language == "Go") return {"Go", {Built("tests/nodes/go-echo")}};
-  if (language == "Java") return {"Java", {Built("tests/nodes/java-echo")}};
+  if (language == "C++") return {"C++", {Built("tests/programs/nodes/cpp-echo")}};
+  if (language == "Go") return {"Go", {Built("tests/programs/nodes/go-echo")}};
+  if (language == "Java") return {"Java", {Built("tests/programs/nodes/java-echo")}};
   if (language == "Node.js") return {"Node.js", {"/usr/bin/node", Concat(source, "/node/echo.js")}};
   if (language == "Python") return {"Python", {"/usr/bin/python3", Concat(source, "/python/echo.py")}};
   return {"Ruby", {"/usr/bin/ruby", Concat(source, "/ruby/echo.rb")}};
@@ -141,7 +141,7 @@ void MeasureBatch(Bench* bench) {
 
 // gyre test -w broadcast --bin FLOOD --node-count 25 --time-limit 20 --rate 100 --latency 10
 void MeasureBroadcast(Bench* bench) {
-  RunConfig config = ConfigOf("broadcast", Built("tests/nodes/cpp-broadcast-flood"), {});
+  RunConfig config = ConfigOf("broadcast", Built("tests/programs/nodes/cpp-broadcast-flood"), {});
   config.nodes.clear();
   for (int i = 0; i < 25; ++i) config.nodes.push_back({Concat("n", i)});
   config.concurrency = 25;

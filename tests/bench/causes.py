@@ -81,7 +81,7 @@ def used_seconds() -> float:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("table", type=Path, help="in the notation of tests/zoo.tsv")
+    parser.add_argument("table", type=Path, help="in the notation of tests/bench/zoo.tsv")
     parser.add_argument("pattern", nargs="?", default="", help="only bugs whose group and program match")
     parser.add_argument("--gyre", default="build/gyre")
     parser.add_argument("--runs", type=Path, default=Path("build/causes"))

@@ -93,7 +93,7 @@ def shop(gyre: Path, folder: Path, first: int) -> Rows:
 
 
 def go_node(gyre: Path, folder: Path, first: int) -> Rows:
-    shutil.copy(ROOT / "build/tests/nodes/go-broadcast", folder)
+    shutil.copy(ROOT / "build/tests/programs/nodes/go-broadcast", folder)
     yield from passing_seeds(gyre, folder, first, "-w broadcast --bin ./go-broadcast --time-limit 5")
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The CPU time of a seed of `gyre run --docker`, and of the same test with the same servers as native processes.
 
-usage: docker_seed.py GYRE CLIENTS      CLIENTS is the directory of tests/docker/install-clients. Not as root.
+usage: docker_seed.py GYRE CLIENTS      CLIENTS is the directory of tests/e2e/docker/install-clients. Not as root.
 
 The native test loads the same libraries, and pays for no container engine.
 """
@@ -62,7 +62,7 @@ def cpu_time(words: list[str]) -> float:
 
 
 def main(gyre: str, clients: str) -> None:
-    maker = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "docker", "server_images.py")
+    maker = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../e2e/docker/server_images.py")
     with tempfile.TemporaryDirectory() as scratch:
         os.chdir(scratch)
         os.environ.update(GYRE_IMAGES=scratch + "/images", NODE_PATH=clients + "/node_modules", PATH=":".join(

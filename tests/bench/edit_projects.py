@@ -56,7 +56,7 @@ SORTED_PEERS = Edit("node.py", 'in message["body"]["node_ids"] if', 'in reversed
 
 
 def python_node(name: str, file: str, options: str, bug: str, edits: list[Edit], args: str = "") -> Project:
-    return Project(name, f"cd $ROOT/tests/nodes/python && cp {file} node.py bug.py $OLDPWD",
+    return Project(name, f"cd $ROOT/tests/programs/nodes/python && cp {file} node.py bug.py $OLDPWD",
                    f"sweep {options} --env PATH=/usr/bin:/bin --bin ./{file} -- {args} --bug {bug}", [*edits, *PYTHON_NODE],
                    Edit("bug.py", "parser.parse_args().bug", "None"))
 
@@ -67,7 +67,7 @@ CPP_LOG = Edit("node.h", CPP_HANDLE, '      std::cerr << "received a message\\n"
 
 
 def cpp_node(name: str, file: str, options: str, bug: str, edits: list[Edit]) -> Project:
-    return Project(name, f"cd $ROOT/tests/nodes/cpp && cp {file} node.h bug.h $OLDPWD", f"sweep {options} --bin ./node -- --bug {bug}",
+    return Project(name, f"cd $ROOT/tests/programs/nodes/cpp && cp {file} node.h bug.h $OLDPWD", f"sweep {options} --bin ./node -- --bug {bug}",
                    edits, CPP_FIX, f"compile node c++ -std=c++20 -pthread {file}")
 
 
@@ -170,16 +170,16 @@ PROJECTS = [
         before("count.c", "static long count;", "static int unused(int n) {\n  return n + 1;\n}"),
         before("count.c", "  pthread_create(&first", '  puts("starting");'), Edit("count.c", "add", "deposit")],
         Edit("count.c", "count = seen + (long)amount", "__atomic_fetch_add(&count, (long)amount + 0 * seen, __ATOMIC_SEQ_CST)")),
-    command("lock-order", "tests/flaky/races/lock_order.c", "./test", [
+    command("lock-order", "tests/programs/flaky/races/lock_order.c", "./test", [
         before("lock_order.c", "#include <pthread.h>", "#include <stdio.h>\n"), Edit("lock_order.c", "from", "source"),
         before("lock_order.c", "  pthread_mutex_lock(&from", "  if (from == to) return;"),
         before("lock_order.c", "  pthread_create(&a", "  move(&left, &right);"), Edit("lock_order.c", "money", "balance")],
         before("lock_order.c", "  pthread_mutex_lock(&from", "  if (from > to) { struct account *first = to; to = from; from = first; }")),
-    command("folder", f"tests/flaky/{FOLDER}", f"/usr/bin/python3 {FOLDER}", [
+    command("folder", f"tests/programs/flaky/{FOLDER}", f"/usr/bin/python3 {FOLDER}", [
         logged(FOLDER, "    try:", "name"), Edit(FOLDER, "import sys", "import json\nimport sys"), Edit(FOLDER, '"results"', '"output"'),
         Edit(FOLDER, "folder.exists()", "folder.is_dir()"), Edit(FOLDER, "write_result", "store_result")],
         Edit(FOLDER, "exist_ok=fixed", "exist_ok=True")),
-    command("queue", f"tests/flaky/{QUEUE}", f"/usr/bin/python3 {QUEUE}", [
+    command("queue", f"tests/programs/flaky/{QUEUE}", f"/usr/bin/python3 {QUEUE}", [
         logged(QUEUE, "    process.start()", "process.name"), Edit(QUEUE, "import sys", "import json\nimport sys"),
         Edit(QUEUE, '"42"', '"42" * 100'), Edit(QUEUE, "settings", "options"), Edit(QUEUE, "CONTEXT.Queue()", "CONTEXT.Queue(10)")],
         Edit(QUEUE, "settings.get() if fixed", "settings.get() if True")),

@@ -27,7 +27,7 @@ class Bug(NamedTuple):
     name: str
     options: str  # of `gyre sweep`
     symptom: str = ""  # a regular expression for "ANOMALY: TEXT"
-    cluster: str = ""  # in tests/clusters
+    cluster: str = ""  # in tests/programs/clusters
     planted: str = ""  # the value of BUG
     sources: str = ""  # a directory, for a system without images
     package: str = ""  # from npm; replaces the project's version
@@ -84,8 +84,8 @@ CONTROLS = [
 
 
 def rare_bugs() -> list[Bug]:
-    """The planted bugs of tests/rare.tsv, which have their own faults."""
-    rows = [line.split("\t") for line in (ROOT / "tests/rare.tsv").read_text().splitlines()]
+    """The planted bugs of tests/bench/rare.tsv, which have their own faults."""
+    rows = [line.split("\t") for line in (ROOT / "tests/bench/rare.tsv").read_text().splitlines()]
     options = {row[1]: row[2] for row in rows if row[0] == "options"}
     planted = [(options[row[1]], *row[2].split()) for row in rows if row[0] == "bug" and row[2].startswith("build/")]
     return [Bug(f"rare/{name}", f"{shared} --bin {shlex.quote(str(ROOT / program))} -- {flag} {name}")
@@ -104,10 +104,10 @@ def prepare(gyre: str, bug: Bug, scratch: Path) -> Path:
         return project
     project.mkdir()
     if bug.cluster or bug.sources:
-        shutil.copytree(ROOT / (bug.sources or f"tests/clusters/{bug.cluster}"), project, dirs_exist_ok=True)
+        shutil.copytree(ROOT / (bug.sources or f"tests/programs/clusters/{bug.cluster}"), project, dirs_exist_ok=True)
     if bug.cluster:
         archive = scratch / "images.tar"
-        subprocess.run([ROOT / "tests/clusters/images.py", bug.cluster, archive], check=True)
+        subprocess.run([ROOT / "tests/programs/clusters/images.py", bug.cluster, archive], check=True)
         subprocess.run([gyre, "images", "add", archive], check=True, capture_output=True)
         archive.unlink()
     elif (project / "package.json").exists():

@@ -11,7 +11,7 @@ import tempfile
 import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, os.path.join(os.path.dirname(HERE), "serve"))
+sys.path.insert(0, os.path.join(os.path.dirname(HERE), "e2e/web"))
 os.environ["GYRE"] = os.path.abspath(sys.argv[1])
 os.environ.setdefault("GYRE_BUILD", os.path.dirname(os.environ["GYRE"]))
 

@@ -23,7 +23,7 @@ def first_failure(gyre: str, bug: str, first: int, last: int, more: list[str]) -
     """The seed, or None if all pass, and the failure's text."""
     with tempfile.TemporaryDirectory() as scratch:
         subprocess.run([gyre, "sweep", *OPTIONS.split(), "--seeds", f"{first}-{last}", "--out", "out.jsonl", *more,
-                        "--bin", str(Path(gyre).parent / "tests/nodes/cpp-durable-raft"), "--", *(["--bug", bug] if bug != "none" else [])],
+                        "--bin", str(Path(gyre).parent / "tests/programs/nodes/cpp-durable-raft"), "--", *(["--bug", bug] if bug != "none" else [])],
                        cwd=scratch, capture_output=True, check=False)
         runs = [json.loads(line) for line in Path(scratch, "out.jsonl").read_text().splitlines()]
     failed = min((run for run in runs if run["valid"] is False), key=lambda run: int(run["seed"]), default=None)
@@ -47,7 +47,7 @@ def run_trial(gyre: str, bug: str, first: int, last: int) -> str:
 
 
 def main() -> None:
-    bugs = re.findall(r"(?m)^// ([a-z]+(?:-[a-z]+)+): ", (ROOT / "tests/nodes/cpp/durable-raft.cc").read_text())
+    bugs = re.findall(r"(?m)^// ([a-z]+(?:-[a-z]+)+): ", (ROOT / "tests/programs/nodes/cpp/durable-raft.cc").read_text())
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("gyre", type=lambda path: os.path.abspath(str(path)))
     parser.add_argument("bugs", nargs="*", default=bugs, help="names of bugs, or none (default: all bugs)")

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Counts the races that `gyre run` and a native loop find with the same CPU time (docs/results.md).
 
-Each file of FOLDER is a program that sometimes fails: an executable, or a source file as in tests/flaky.
+Each file of FOLDER is a program that sometimes fails: an executable, or a source file as in tests/programs/flaky.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import tempfile
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "flaky"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "programs/flaky"))
 import table  # type: ignore[import]
 
 SEEDS_PER_TRIAL = 10_000

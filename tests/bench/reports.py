@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""reports.py GYRE TABLE|RUN...: shrinks each bug of a table such as tests/zoo.tsv, or each stored run.
+"""reports.py GYRE TABLE|RUN...: shrinks each bug of a table such as tests/bench/zoo.tsv, or each stored run.
 
 Checks that the report lists every item, and reruns its claim. Run it from the root.
 """
@@ -15,7 +15,7 @@ from typing import Any
 
 import causes
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "laws"))
+sys.path.insert(0, str(Path(__file__).parents[1] / "e2e/laws"))
 import report_checks  # noqa: E402
 
 

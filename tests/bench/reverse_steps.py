@@ -12,7 +12,7 @@ import tempfile
 import time
 from pathlib import Path
 
-SOURCE = Path(__file__).resolve().parents[1] / "nodes/cpp/raft.cc"
+SOURCE = Path(__file__).resolve().parents[1] / "programs/nodes/cpp/raft.cc"
 REPETITIONS = 5
 COMMANDS = ("reverse-stepi", "reverse-step", "reverse-next", "reverse-continue", "next")
 # Reading a variable makes the replay catch up, so it is part of each measurement.

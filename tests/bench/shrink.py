@@ -30,7 +30,7 @@ READABLE = {"operation": 10, "fault": 3, "pause": 2}
 PAUSE_KINDS = ("late", "slow-packet", "slow-start", "container-fault")
 BUSY = ("--node-count 5 --concurrency 10n --rate 100 --time-limit 20 --nemesis partition --nemesis-interval 5 "
         "--latency 10 --latency-dist exponential --p-loss 0.05")
-NODES = "$ROOT/build/tests/nodes"
+NODES = "$ROOT/build/tests/programs/nodes"
 LIBRARY = "cp $ROOT/workloads/sdk/workload/gyre.py"
 
 
@@ -72,22 +72,22 @@ FAILURES = [
             "cp $ROOT/tests/bench/failures/commands/sleep_race.py ."),
     Failure("wal-reset", "run --seed {seed} -- /usr/bin/python3 checkpoints.py",
             "cp $ROOT/tests/bench/sqlite/checkpoints.py ."),
-    Failure("lock-order", "run --seed {seed} -- ./test", "cc -g -O1 -pthread $ROOT/tests/flaky/races/lock_order.c -o test"),
+    Failure("lock-order", "run --seed {seed} -- ./test", "cc -g -O1 -pthread $ROOT/tests/programs/flaky/races/lock_order.c -o test"),
     Failure("docker", "run --seed {seed} --docker -- /usr/bin/python3 -BS audit.py",
-            "cp $ROOT/tests/bench/failures/commands/audit.py $ROOT/tests/docker/docker_api.py . && "
-            "python3 -B $ROOT/tests/docker/server_images.py ../redis.tar redis:7 && $GYRE images add ../redis.tar"),
+            "cp $ROOT/tests/bench/failures/commands/audit.py $ROOT/tests/e2e/docker/docker_api.py . && "
+            "python3 -B $ROOT/tests/e2e/docker/server_images.py ../redis.tar redis:7 && $GYRE images add ../redis.tar"),
     Failure("raft", f"test --seed {{seed}} -w lin-kv {BUSY} --bin {NODES}/cpp-raft -- --bug leader-reads-locally"),
     Failure("kafka", "test --seed {seed} -w kafka --node-count 1 --concurrency 10n --rate 100 --time-limit 20 "
-            "--env PATH=/usr/bin:/bin --bin $ROOT/tests/nodes/python/kafka.py -- --bug stores-twice"),
+            "--env PATH=/usr/bin:/bin --bin $ROOT/tests/programs/nodes/python/kafka.py -- --bug stores-twice"),
     Failure("threads", "test --seed {seed} -w unique-ids --node-count 1 --concurrency 10 --rate 400 --service-time 5 "
             f"--time-limit 20 --thread-schedule random --bin {NODES}/bad-racy-ids"),
     Failure("ledger", "test --seed s{seed} -w ./ledger.py --bin ./sessions.py --node-count 3 --env BUG=wall-clock "
             "--nemesis kill,partition,pause,clock", f"cp $ROOT/tests/bench/leases/*.py . && {LIBRARY} ."),
     Failure("redis", "test --seed s{seed} -w lin-kv --node-count 3 --rate 20 --latency 5 --time-limit 10 "
             "--nemesis partition --bin $ROOT/workloads/adapters/redis.py"),
-    Failure("go", "run --seed {seed} -- ./test", "go build -o test $ROOT/tests/flaky/send_after_shutdown.go"),
+    Failure("go", "run --seed {seed} -- ./test", "go build -o test $ROOT/tests/programs/flaky/send_after_shutdown.go"),
     Failure("python-pool", "run --seed {seed} -- /usr/bin/python3 queue_not_flushed.py",
-            "cp $ROOT/tests/flaky/queue_not_flushed.py ."),
+            "cp $ROOT/tests/programs/flaky/queue_not_flushed.py ."),
 ]
 
 

@@ -28,7 +28,7 @@ SYSTEMS = [
     Bug("postgresql", f"{adapter('bank', 'postgresql.py')} {LOAD} --node-count 2 -- --isolation=read-committed"),
     Bug("web", f"{COMPOSE} --date now --client 'TRAFFIC_SECONDS=10 pytest -qx tests' --nemesis kill,partition",
         cluster="web", planted="late-key"),
-    Bug("python", f"-w lin-kv --bin {shlex.quote(str(ROOT / 'tests/nodes/python/raft.py'))} {QUORUM} -- --bug reads-locally"),
+    Bug("python", f"-w lin-kv --bin {shlex.quote(str(ROOT / 'tests/programs/nodes/python/raft.py'))} {QUORUM} -- --bug reads-locally"),
     Bug("etcd", f"{adapter('lin-kv', 'etcd.py')} {QUORUM} -- --serializable"),
     Bug("zookeeper", f"{adapter('lin-kv', 'zookeeper.py')} {QUORUM} -- --no-sync"),
     Bug("rabbitmq", f"{COMPOSE} --rate 1", cluster="rabbitmq", planted="expires"),

@@ -47,7 +47,7 @@ class Choices {
   std::vector<std::string> (*function_)() = nullptr;
 };
 
-// The purpose of an option of a test. tests/golden/option-roles.txt lists all of them.
+// The purpose of an option of a test. tests/e2e/golden/option-roles.txt lists all of them.
 enum class OptionRole : uint8_t {
   kScenario,  // anything else; a seed file keeps its value
   kProgram,   // names the program under test, so the command needs no test of gyre.toml

@@ -287,7 +287,7 @@ bool Wanted(const ZooRow& row, const std::vector<std::string>& positional) {
 }
 
 ExitStatus RunZoo(CommandLine<ZooOptions>& line, const Console& console) {
-  const std::string path = line.positional.empty() ? "tests/zoo.tsv" : line.positional[0];
+  const std::string path = line.positional.empty() ? "tests/bench/zoo.tsv" : line.positional[0];
   const absl::StatusOr<std::string> text = ReadTextFile(path);
   std::vector<std::string> missing;
   absl::StatusOr<std::vector<ZooRow>> rows = std::vector<ZooRow>();
@@ -318,13 +318,14 @@ const Subcommand<ZooOptions> kZooCommand(
     {.name = "zoo",
      .words = "[FILE [WORD...]]",
      .summary = "Check that gyre finds the bug of every buggy node in a table",
-     .about = "Tests the nodes of the table FILE (tests/zoo.tsv), each with the options of its group. For a buggy node "
-              "it tries seeds until a run fails with the expected anomaly, then shrinks and bisects that run. A "
+     .about = "Tests the nodes of the table FILE (tests/bench/zoo.tsv), each with the options of its group. "
+              "For a buggy node it tries seeds until a run fails with the expected anomaly, then shrinks and bisects "
+              "that run. A "
               "correct node must be valid for all seeds. WORDs select rows by group or name. Exits with 0 if all rows "
               "are as expected, otherwise with 4. With --measure it runs the seeds as `gyre sweep` does, and prints "
               "how many fail and the CPU time per failure. Give --measure twice to compare two sets of options.",
-     .example = "gyre zoo tests/zoo.tsv raft --seeds 1-200 --rounds 5\n"
-                "gyre zoo tests/rare.tsv raft --measure '' --measure '--nemesis-interval 10'",
+     .example = "gyre zoo tests/bench/zoo.tsv raft --seeds 1-200 --rounds 5\n"
+                "gyre zoo tests/bench/rare.tsv raft --measure '' --measure '--nemesis-interval 10'",
      .most = CommandForm::kAny},
     RunZoo);
 

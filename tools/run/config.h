@@ -41,7 +41,7 @@ inline constexpr char kPropertiesHelp[] = "Program that checks the run's events"
 inline constexpr char kCpuHelp[] = "CPU model that programs see: virtual or native";
 
 // Where a RunConfig came from, and how searches have changed it since. It does not affect the run. It reveals the kind
-// of run, so only tools/resolve and the code for run.json may name it. tests/tidy checks that.
+// of run, so only tools/resolve and the code for run.json may name it. tests/hygiene/tidy checks that.
 struct Provenance {
   std::vector<std::string> compose;             // absolute paths of the compose files
   std::vector<std::string> archives;            // of --images: absolute paths
@@ -95,7 +95,7 @@ struct PropertiesProgram {
 };
 
 // A run, whole: after parsing nothing is looked up elsewhere. A member that is not an option needs a row in
-// config_fields.cc, or a comment with the words "not stored". tests/tidy checks that.
+// config_fields.cc, or a comment with the words "not stored". tests/hygiene/tidy checks that.
 struct RunConfig {
   RunConfig();  // the initializers below
 

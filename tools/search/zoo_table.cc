@@ -36,7 +36,7 @@ Words TestOf(const std::string& options, const std::string& command) {
   return words;
 }
 
-// "cpp-raft votes-twice" of "build/tests/nodes/cpp-raft --bug votes-twice".
+// "cpp-raft votes-twice" of "build/tests/programs/nodes/cpp-raft --bug votes-twice".
 std::string NameOf(const std::string& command) {
   std::string name;
   for (const std::string& word : WordsOf(command)) {

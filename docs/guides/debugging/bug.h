@@ -1,1 +1,1 @@
-../../../tests/nodes/cpp/bug.h
+../../../tests/programs/nodes/cpp/bug.h

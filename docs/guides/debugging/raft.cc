@@ -1,1 +1,1 @@
-../../../tests/nodes/cpp/raft.cc
+../../../tests/programs/nodes/cpp/raft.cc

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -S
-"""The rules of the Raft paper's figure 2, over the messages of three nodes of tests/nodes/cpp/durable-raft.cc."""
+"""The rules of the Raft paper's figure 2, over the messages of three nodes of tests/programs/nodes/cpp/durable-raft.cc."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Allows Redis 2 ms to get each write that the test does not wait for. Needs tests/docker/docker_api.py."""
+"""Allows Redis 2 ms to get each write that the test does not wait for. Needs tests/e2e/docker/docker_api.py."""
 
 import time
 

@@ -1,1 +1,0 @@
-../../../workloads/sdk/cpp/node.h

@@ -1,1 +1,0 @@
-../../../workloads/sdk/java/Node.java

@@ -1,1 +1,0 @@
-../../../workloads/sdk/javascript/node.js

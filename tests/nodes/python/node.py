@@ -1,1 +1,0 @@
-../../../workloads/sdk/python/node.py

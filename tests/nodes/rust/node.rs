@@ -1,1 +1,0 @@
-../../../workloads/sdk/rust/node.rs

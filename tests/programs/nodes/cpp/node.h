@@ -1,0 +1,1 @@
+../../../../workloads/sdk/cpp/node.h

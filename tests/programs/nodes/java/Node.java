@@ -1,0 +1,1 @@
+../../../../workloads/sdk/java/Node.java

@@ -1,0 +1,1 @@
+../../../../workloads/sdk/javascript/node.js

@@ -1,0 +1,1 @@
+../../../../workloads/sdk/rust/node.rs

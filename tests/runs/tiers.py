@@ -1,1 +1,0 @@
-../tiers/tiers.py

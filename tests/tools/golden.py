@@ -1,1 +1,0 @@
-../golden/golden.py

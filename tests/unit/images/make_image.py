@@ -1,0 +1,1 @@
+../../../tools/containers/make_image.py

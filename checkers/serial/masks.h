@@ -3,6 +3,9 @@
 // Only the runs decide what a value is, and never its name or its form. A value is *fresh* if a later serial run has a
 // new value in its place, and the old one never returns. A status that differs at random soon returns, so it stays
 // visible. A fresh value is a time if it advances while no operation runs, and otherwise an id.
+//
+// A random id may be a hash of the time, such as an ETag. So it counts as shared only if requests at different times
+// share it.
 #pragma once
 
 #include <map>

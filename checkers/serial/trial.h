@@ -41,7 +41,8 @@ enum class RunMode : char {
   kUnchecked = 'w',
 };
 
-// "t003r012sba". All keys have the same length, because results may contain sizes.
+// "t003r012sba" is run 12 of trial 3: a serial one, in which `b` begins before `a`. All keys have the same length,
+// because results may contain sizes.
 std::string TrialKey(size_t trial, size_t run, RunMode mode, std::string_view order);
 
 struct TrialCall {

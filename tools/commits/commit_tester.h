@@ -1,5 +1,7 @@
 // CommitTester: checks out a commit, gives it the saved test, builds it, and replays the failure there. The build and
 // the replay are child processes: a process remembers the files and binaries that its runs have read. One thread.
+//
+// A commit runs its own version of the test first, and today's version if its own decides nothing.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // Server: a store as a web page, over HTTP. It only reads the store.
-// The routes are listed in docs/reference/web-page.md.
+// The routes are in server.cc. They serve only the page, and may change with it.
 // Nothing that a node printed leaves it but as JSON strings, or as files that a browser may not run anything of.
 #pragma once
 

@@ -5,7 +5,8 @@
 
 namespace gyre {
 
-// Runs `a` and `b` in both orders, and then overlaps them in several ways.
+// Runs `a` and `b` in both orders, and then overlaps them: it holds one operation's message to a dependency while the
+// other operation runs, or sends both at once with thread pauses.
 void StartRaceTrial(TrialStage* stage);
 
 // Part of a race trial, after its serial runs. Tests once for each kind of operation whether `a` races with a worker.

@@ -1,3 +1,7 @@
+// A summary names the faults that a bisection needs, or those of a finished shrink. Otherwise it names the one fault
+// that broke the failing value's path: it dropped the value's messages, failed a request with it, or killed all servers
+// between the write and the read.
+//
 // Most faults of a run do no harm, so being near the failure in time is not evidence. Neither is crossing the value's
 // path if another fault crossed it too. The timeline still has all of these faults.
 #include "tools/explain/story/fault_moments.h"

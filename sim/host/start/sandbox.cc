@@ -44,6 +44,7 @@
 #include "sim/host/start/interface_files.h"
 #include "sim/host/start/setup_report.h"
 #include "sim/host/start/stub.h"
+#include "sim/host/start/user_namespace.h"
 #include "sim/host/tracee/processors.h"
 
 namespace gyre {
@@ -451,7 +452,7 @@ void SetNamespaces(const SandboxConfig& config, StubPlan& plan, unsigned long na
     // Without xino each layer's files have a device number of the kernel's choosing, and are not known as private.
     plan.overlay_options.push_back(absl::StrCat("xino=on,lowerdir=.,upperdir=", plan.upper_directories[i],
                                                 ",workdir=", plan.work_directories[i],
-                                                plan.user_namespace ? ",userxattr" : ""));
+                                                plan.user_namespace || IsInUserNamespace() ? ",userxattr" : ""));
   }
   if (config.container.has_value()) plan.image = PlanImage(config, plan.user_namespace);
 }

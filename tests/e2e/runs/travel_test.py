@@ -57,6 +57,11 @@ class MovedRuns(Travel):
         self.write("laptop/test.sh", "#!/bin/sh\n", 0o755)
         self.assertIn("laptop/test.sh", self.sh("gyre replay download --project laptop"))
 
+    def test_a_pack_lets_a_node_replace_a_directory(self):
+        self.record("#!/bin/sh\ncat data/expected; rm -r data; mkdir data || sleep 1; exit 1\n")
+        digest = json.loads(self.read("ci/store/latest/run.json"))["result"]["digest"]
+        self.assertIn(digest, self.sh("cd ci && gyre pack store/latest ../a.pack"))
+
     def test_newly_read_file_is_a_changed_input(self):
         self.record("#!/bin/sh\ncat plugin; exit 1\n")
         self.write("ci/plugin", "new\n")

@@ -33,7 +33,7 @@ class KeptSeeds(runs.RunsTestCase):
             if name.endswith(".json"):
                 with open(os.path.join(SEEDS, name), encoding="utf-8") as file:
                     kept.add(json.load(file)["config"]["workload"])
-        with open(os.path.join(runs.NODES, "../zoo.tsv"), encoding="utf-8") as table:
+        with open(os.path.join(ROOT, "tests/bench/zoo.tsv"), encoding="utf-8") as table:
             zoo = set(re.findall(r"^options\t.*-w ([\w-]+)", table.read(), re.M))
         self.assertEqual(kept, zoo)
 

@@ -122,13 +122,14 @@ bool ProcessNode::Replace(Successor successor) {
 }
 
 // A container's init forwards the signal to the service's main process, as Docker does. Any other node is treated like
-// a systemd unit: all of its processes get the signal.
+// a systemd unit: all of its processes get the signal, and it lives until the last one has exited.
 void ProcessNode::SendStopSignal() {
   NodeState& node = *state_;
   if (spec_.container.has_value()) {
     node.in.Append({Concat(R"({"type":"stop","signal":)", spec_.container->stop.signal, "}")});
     return;
   }
+  node.is_stopping = true;
   for (const auto& process : node.processes) {
     if (!process->alive) continue;
     kill(process->pid, SIGTERM);

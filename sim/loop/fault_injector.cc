@@ -245,7 +245,7 @@ void FaultInjector::Apply(const Fault& given, Instant now, Origin origin) {
   Fault fault = Canonical(given, *system_.nodes);
   Json applied = Record(fault, now);
   const bool ends_all = origin != Origin::kPlan && fault.id.empty();
-  // This id stays out of the records, so that a request has the same digest as in earlier releases.
+  // The user gave no id, so the records have none. No typed id begins with a newline.
   if (origin == Origin::kRequest && fault.id.empty()) fault.id = Concat("\n", requested_.size());
   absl::StatusOr<NemesisRecord> done = IsBeginning(fault) ? Begin(fault, now) : End(fault, ends_all, now);
   ArmLaterActs();

@@ -17,12 +17,17 @@ inline constexpr uint32_t kMostCpus = 64;  // the most processors that a node ca
 
 using Environment = std::vector<std::pair<std::string, std::string>>;
 
+inline constexpr char kBash[] = "/bin/bash";
+inline constexpr char kContainerShell[] = "/bin/sh";  // an image may lack bash
+
 struct Program {
   std::string bin = {};                       // absolute path; argv[0] is the same
   std::vector<std::string> args = {};         // without argv[0]
   Environment env = {};                       // complete, sorted by name
   std::vector<std::string> interpreter = {};  // of a script: absolute path, arguments; empty: the kernel finds it
 
+  // Whether bash runs a user's command line, which is args[1].
+  bool is_script() const { return bin == kBash && args.size() == 2 && args[0] == "-c"; }
   bool operator==(const Program& other) const = default;
 };
 

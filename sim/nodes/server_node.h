@@ -1,4 +1,4 @@
-// The node of `--serve`: it answers the harness on behalf of an ordinary server, which speaks no JSON-lines protocol.
+// The node of a service: it answers the harness on behalf of an ordinary server, which speaks no JSON-lines protocol.
 #pragma once
 
 #include <memory>

@@ -89,9 +89,9 @@ commands write one with a small sample server, and find that server's bug:
   gyre sweep
 
 --service NAME=COMMAND runs a server or a worker on the node NAME. --setup
-creates its first files, and --supervise restarts it when it exits. --serve runs
-one command on the nodes n0, n1 and so on, and --compose runs containers. Each
-node behaves like a separate machine:
+creates its first files, and --supervise restarts it when it exits. Bash reads each
+command. --service n0,n1,n2=COMMAND runs replicas, and --compose runs
+containers. Each node behaves like a separate machine:
 
   network      localhost is the node itself, so all servers can use the same
                port. Other nodes are reachable by name (n0:8080) if they listen

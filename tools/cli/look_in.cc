@@ -89,8 +89,9 @@ void MountHosts(const std::string& hosts) {
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
   std::signal(SIGPIPE, SIG_DFL);
-  execle("/bin/sh", "sh", "-c", command.c_str(), nullptr, environment.data());
-  FailToEnter("run /bin/sh in the node");
+  const char* const program = process.is_in_container ? kContainerShell : kBash;
+  execle(program, program, "-c", command.c_str(), nullptr, environment.data());
+  FailToEnter(Concat("run ", program, " in the node").c_str());
 }
 
 std::string DescribeStoppedNodes(const std::vector<StandingProcess>& processes) {

@@ -19,7 +19,7 @@
 #include "tools/explain/results.h"
 #include "tools/explain/variant_text.h"
 #include "tools/pack/overlay.h"
-#include "tools/resolve/interpreter.h"
+#include "tools/resolve/node_command.h"
 #include "tools/resolve/printed_command.h"
 #include "tools/resolve/run_options.h"
 #include "tools/resolve/stack.h"
@@ -110,11 +110,9 @@ absl::StatusOr<RunConfig> Changed(const Recorded& recorded, const CommandLine<Re
   RunConfig config = *std::move(current);
   if (line.has_program_arguments) config.program.args = line.program_arguments;
   if (!flags.bin.empty() && config.pack.empty()) {
-    absl::StatusOr<std::string> bin = ResolveBin(flags.bin);
-    if (!bin.ok()) return bin.status();
+    config.program.bin = flags.bin;
     std::vector<std::string> notes;
-    config.program.bin = BehindShim(*bin, &notes);
-    config.program.interpreter = InterpreterOf(config.program.bin, &notes);
+    if (absl::Status status = FindProgram("--bin", &config.program, &notes); !status.ok()) return status;
     for (const std::string& note : notes) console.Complain(note);
   }
   for (const Program* program : ProgramsOf(config)) {

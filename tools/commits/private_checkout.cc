@@ -183,7 +183,7 @@ absl::Status PrivateCheckout::Build(const Preparation& preparation, RealDeadline
   const auto build = [&] {
     mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);  // a container may keep the outer one
     if (geteuid() != user_) EnterUserNamespaceAs(user_, group_);
-    const pid_t shell = StartChild({"/bin/sh", "-c", preparation.command}, {.directory = preparation.directory});
+    const pid_t shell = StartChild({kBash, "-c", preparation.command}, {.directory = preparation.directory});
     int status = -1;
     while (shell > 0 && wait(&status) != shell) {  // process 1 reaps the orphans too
     }

@@ -17,8 +17,8 @@
 #include "tools/containers/compose/setup_signal.h"
 #include "tools/containers/images/image_store.h"
 #include "tools/resolve/environment.h"
-#include "tools/resolve/interpreter.h"
 #include "tools/resolve/node_command.h"
+#include "tools/resolve/serve_options.h"
 #include "tools/resolve/stack.h"
 #include "tools/run/containers.h"
 
@@ -54,18 +54,17 @@ absl::Status AddAdapters(const RunOptions& options, OtherWords* words, RunConfig
     const std::vector<std::string> services = ServicesOf(*run, &adapter);
     for (const std::string& service : services) {
       const std::string node = service + kAdapterEnding;
-      absl::StatusOr<NodeCommand> command = ParseNodeCommand("--adapter", Concat(node, "=", adapter));
+      absl::StatusOr<NodeCommand> command =
+          ParseNodeCommand("--adapter", Concat(node, "=", adapter), LocalFiles::kProgram);
       if (!command.ok()) return command.status();
       command->variables.insert(command->variables.begin(), options.env.begin(), options.env.end());
       command->variables.push_back("GYRE_SERVICE=" + service);
       command->variables.push_back("GYRE_SERVICES=" + absl::StrJoin(services, ","));
       absl::StatusOr<Environment> environment = NodeEnvironment(command->variables);
-      const absl::StatusOr<std::string> bin = ResolveBin(command->words[0], "--adapter");
-      if (!environment.ok() || !bin.ok()) return environment.ok() ? bin.status() : environment.status();
-      Program program{.bin = BehindShim(*bin, &words->notes),
-                      .args = {command->words.begin() + 1, command->words.end()},
-                      .env = *environment};
-      program.interpreter = InterpreterOf(program.bin, &words->notes);
+      if (!environment.ok()) return environment.status();
+      Program program = command->ToProgram(*std::move(environment));
+      if (absl::Status status = FindProgram("--adapter", &program, &words->notes); !status.ok()) return status;
+      ExtendSearchPath(*run, &program);
       if (const NodeConfig* other = FindNode(run->nodes, node); other != nullptr && !other->container.has_value()) {
         return absl::InvalidArgumentError(Concat("--adapter: ", service, " is given two programs."));
       }

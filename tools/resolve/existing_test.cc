@@ -12,8 +12,6 @@
 #include "sim/host/host.h"
 #include "tools/base/console.h"
 #include "tools/resolve/environment.h"
-#include "tools/resolve/interpreter.h"
-#include "tools/resolve/shell_line.h"
 #include "tools/run/containers.h"
 
 namespace gyre {
@@ -30,7 +28,7 @@ bool NamesANode(const std::string& typed, const RunConfig& run) {
   if (std::any_of(name.begin(), name.end(), [](char c) { return c >= 'a' && c <= 'z'; })) return true;
   const absl::StatusOr<NodeCommand> named = ParseNodeCommand("--client", typed);
   const absl::StatusOr<NodeCommand> unnamed = ParseNodeCommand("--client", Concat("=", typed));
-  return named.ok() && ResolveBin(named->words[0]).ok() && (!unnamed.ok() || !ResolveBin(unnamed->words[0]).ok());
+  return named.ok() && ResolveBin(named->first_word).ok() && (!unnamed.ok() || !ResolveBin(unnamed->first_word).ok());
 }
 
 std::string FreeName(const RunConfig& run) {
@@ -39,17 +37,8 @@ std::string FreeName(const RunConfig& run) {
   return name;
 }
 
-absl::StatusOr<NodeCommand> ParseClient(const std::string& typed, const RunConfig& run, OtherWords* words) {
-  const std::string text = NamesANode(typed, run) ? typed : Concat(FreeName(run), "=", typed);
-  const std::string names = text.substr(0, text.find('='));
-  const ShellReading reading = ReadShellLine(text.substr(names.size() + 1), {});
-  absl::StatusOr<NodeCommand> command = ParseNodeCommand("--client", Concat(names, "=", reading.line));
-  if (!reading.difference.word.empty()) words->notes.push_back(NoteOfDifference("--client", reading.difference));
-  if (!command.ok() || reading.shell.empty()) return command;
-  command->variables.clear();
-  // An image may lack bash.
-  command->words = {IsContainer(run.nodes, names) ? kSystemShell : reading.shell, "-c", reading.line};
-  return command;
+absl::StatusOr<NodeCommand> ParseClient(const std::string& typed, const RunConfig& run) {
+  return ParseNodeCommand("--client", NamesANode(typed, run) ? typed : Concat(FreeName(run), "=", typed));
 }
 
 }  // namespace
@@ -67,10 +56,8 @@ absl::StatusOr<Program> ProgramOfClient(const NodeCommand& command, std::vector<
   variables.insert(variables.end(), command.variables.begin(), command.variables.end());
   absl::StatusOr<Environment> env = CommandEnvironment(variables, directory);
   if (!env.ok()) return env.status();
-  const absl::StatusOr<std::string> bin = ResolveBin(command.words[0], option);
-  if (!bin.ok()) return bin.status();
-  Program program{BehindShim(*bin, &words->notes), {command.words.begin() + 1, command.words.end()}, *std::move(env)};
-  program.interpreter = InterpreterOf(program.bin, &words->notes);
+  Program program = command.ToProgram(*std::move(env));
+  if (absl::Status status = FindProgram(option, &program, &words->notes); !status.ok()) return status;
   return program;
 }
 
@@ -84,21 +71,24 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
   const std::string& typed = options->client[0];
   run.provenance.clients = options->client;
   DisableTestCommands(&run);
-  if (NodeConfig* service = HasServices(run.nodes) ? nullptr : FindNode(run.nodes, typed)) {
+  if (IsContainer(run.nodes, typed)) {
+    NodeConfig* const service = FindNode(run.nodes, typed);
     service->traits = node_kind::kTestService;
     service->test.words = {typed};
     return absl::OkStatus();
   }
-  const absl::StatusOr<NodeCommand> command = ParseClient(typed, run, words);
+  const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
   if (!command.ok()) return command.status();
   if (command->nodes.size() > 1) {
     return absl::InvalidArgumentError("--client: the test can run in only one service.");
   }
   const OwnTest test{command->variables, command->words};
-  if (NodeConfig* service = HasServices(run.nodes) ? nullptr : FindNode(run.nodes, command->nodes[0])) {
+  if (IsContainer(run.nodes, command->nodes[0])) {
+    NodeConfig* const service = FindNode(run.nodes, command->nodes[0]);
     if (!options->env.empty()) words->notes.emplace_back("--env has no effect: the test runs in a container.");
     service->traits = node_kind::kTest;
     service->test = test;
+    if (command->is_script) service->test.words[0] = kContainerShell;
     return absl::OkStatus();
   }
   const absl::StatusOr<UserCommand> place = PlaceOfClients(store);
@@ -116,7 +106,7 @@ absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOpti
   if (!place.ok()) return place.status();
   run.provenance.clients = options->client;
   for (const std::string& typed : options->client) {
-    const absl::StatusOr<NodeCommand> command = ParseClient(typed, run, words);
+    const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
     if (!command.ok()) return command.status();
     const absl::StatusOr<Program> program = ProgramOfClient(*command, options->env, place->directory, words);
     if (!program.ok()) return program.status();

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/str_split.h"
@@ -9,7 +10,6 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
-#include "tools/resolve/interpreter.h"
 #include "tools/resolve/node_command.h"
 #include "tools/resolve/provenance.h"
 #include "tools/resolve/run_options.h"
@@ -22,22 +22,26 @@ namespace {
 absl::StatusOr<Program> OldProgram(std::string_view option, const std::string& text, const RunConfig& config) {
   Words words = {text};
   if (!Exists(text)) {
-    const absl::StatusOr<NodeCommand> command = ParseNodeCommand(option, Concat("=", text));
+    const absl::StatusOr<NodeCommand> command = ParseNodeCommand(
+        option, Concat("=", text), config.directory.empty() ? LocalFiles::kProgram : LocalFiles::kNone);
     if (!command.ok() || !command->variables.empty()) {
       return absl::InvalidArgumentError(Concat(option, " takes a program, such as ./old or 'java -jar /old/app.jar'."));
     }
     words = command->words;
   }
-  const absl::StatusOr<std::string> bin = ResolveBin(words[0], option);
-  if (!bin.ok() && text.starts_with("HEAD")) {
+  Program old = config.program;
+  old.bin = words[0];
+  std::vector<std::string> notes;  // --bin already produced the same notes
+  const absl::Status found = FindProgram(option, &old, &notes);
+  if (!found.ok() && text.starts_with("HEAD")) {
     return absl::InvalidArgumentError(Concat(option, " takes a program, not a commit: run `git worktree add /tmp/old ",
                                              ShellWord(text), "`, build it there, and give the program's path."));
   }
-  if (!bin.ok()) return bin.status();
-  Program old = config.program;
-  std::vector<std::string> notes;  // --bin already produced the same notes
-  old.bin = BehindShim(*bin, &notes);
-  old.interpreter = InterpreterOf(old.bin, &notes);
+  if (!found.ok()) return found;
+  if (words.size() == 1 && config.program.is_script()) {
+    return absl::InvalidArgumentError(
+        Concat(option, ": bash runs the new version, so give the old version's whole command."));
+  }
   if (words.size() > 1) old.args.assign(words.begin() + 1, words.end());
   return old;
 }
@@ -93,7 +97,7 @@ Relocation MoveToCheckout(const std::string& directory) {
 }
 
 void TakeServers(const RunConfig& source, RunConfig* config) {
-  const bool has_services = HasServices(source.nodes) || HasServices(config->nodes);
+  const bool has_services = HasNamedServices(source.nodes) || HasNamedServices(config->nodes);
   const auto has_own_job = [&](const NodeConfig& node) {
     return node.traits.listens && (has_services || node.program);
   };
@@ -108,7 +112,7 @@ void TakeServers(const RunConfig& source, RunConfig* config) {
   for (const NodeConfig& node : source.nodes) {
     if (!node.traits.is_server || node.container.has_value()) continue;
     if (NodeConfig* const same = FindNode(config->nodes, node.name)) {
-      if (!same->container.has_value()) same->program = node.program;
+      if (!same->container.has_value()) std::tie(same->program, same->service) = std::tie(node.program, node.service);
     } else if (has_own_job(node) && std::ranges::count(config->provenance.left_out, node.name) == 0) {
       config->nodes.insert(std::ranges::find_if(config->nodes, [](const auto& each) { return !each.traits.is_server; }),
                            node);

@@ -5,6 +5,7 @@
 
 #include "sim/base/digest.h"
 #include "sim/base/project.h"
+#include "sim/nodes/program_words.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/start_crash.h"
 
@@ -52,8 +53,9 @@ TestedFiles TestedFilesOf(const RunConfig& config) {
   TestedFiles files = {compose.empty() ? "" : compose[0], compose};
   for (const Program* each : ProgramsOf(config)) {
     files.paths.push_back(each->bin);
-    for (const std::string& arg : each->args) {
-      if (!Project(config.project).IsSystem(each->bin) || arg.find('/') == std::string::npos) continue;
+    for (const std::string& arg : WordsOfProgram(*each)) {
+      if (!Project(config.project).IsSystem(each->bin) || arg == each->bin || arg.find('/') == std::string::npos)
+        continue;
       if (files.main.empty()) files.main = arg;
       files.paths.push_back(arg);
     }

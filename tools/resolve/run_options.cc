@@ -29,12 +29,10 @@
 #include "tools/resolve/compose_options.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/existing_test.h"
-#include "tools/resolve/interpreter.h"
 #include "tools/resolve/node_command.h"
 #include "tools/resolve/node_limit.h"
 #include "tools/resolve/provenance.h"
 #include "tools/resolve/serve_options.h"
-#include "tools/resolve/shell_line.h"
 #include "tools/resolve/upgrade_options.h"
 #include "tools/resolve/user_command.h"
 #include "tools/resolve/workload_options.h"
@@ -182,9 +180,7 @@ absl::Status ReadNodeCommands(RunOptions* options) {
   RunConfig* const run = &options->config;
   for (const std::string& text : options->node) {
     if (!HasCommand(text)) continue;
-    const absl::StatusOr<NamedProgram> command = HasNode(*run, &NodeTraits::listens)
-                                                     ? ReadServerCommand("--node", text, options)
-                                                     : ReadNamedProgram("--node", text, options->env);
+    const absl::StatusOr<NamedProgram> command = ReadServerCommand("--node", text, *options);
     if (!command.ok()) return command.status();
     for (const std::string& name : command->nodes) {
       NodeConfig* node = FindNode(run->nodes, name);
@@ -207,28 +203,19 @@ absl::Status ReadNodeCommands(RunOptions* options) {
   return absl::OkStatus();
 }
 
-// Finds the program that was typed after `option`, and what runs it.
-absl::Status FindProgram(std::string_view option, const RunConfig& run, Program* program,
-                         std::vector<std::string>* notes) {
-  const absl::StatusOr<std::string> bin = ResolveBin(program->bin, option);
-  if (!bin.ok()) return bin.status();
-  program->bin = BehindShim(*bin, notes);
-  program->interpreter = InterpreterOf(program->bin, notes);
-  if (!run.directory.empty()) ExtendSearchPath(program);
-  return absl::OkStatus();
-}
-
 absl::Status FindPrograms(RunConfig* run, std::vector<std::string>* notes) {
+  absl::Status status;
+  const auto find = [&](const std::string& option, Program* program) {
+    status.Update(FindProgram(option, program, notes));
+    ExtendSearchPath(*run, program);
+  };
   for (NodeConfig& node : run->nodes) {
-    if (!node.program.has_value() || !node.traits.is_server) continue;
-    absl::Status status =
-        FindProgram((node.service ? "--service " : "--node ") + node.name, *run, &*node.program, notes);
-    if (node.service && node.service->setup)
-      status.Update(FindProgram("--setup " + node.name, *run, &*node.service->setup, notes));
-    if (!status.ok()) return status;
+    if (node.program && node.traits.is_server)
+      find((HasNamedServices(run->nodes) ? "--service " : "--node ") + node.name, &*node.program);
+    if (node.service && node.service->setup) find("--setup " + node.name, &*node.service->setup);
   }
-  const char* const option = HasNode(*run, &NodeTraits::listens) ? "--serve" : "--bin";
-  if (absl::Status status = FindProgram(option, *run, &run->program, notes); !status.ok()) return status;
+  find(HasNode(*run, &NodeTraits::listens) ? "--serve" : "--bin", &run->program);
+  if (!status.ok()) return status;
   if (!run->directory.empty() && !CanBeProject(run->directory))
     notes->emplace_back("--files .: this directory is shared, so nodes may get only read-only links.");
   for (NodeConfig& node : run->nodes) {
@@ -315,7 +302,7 @@ bool NeedsEpisodes(const RunConfig& run) {
   return std::count(nemesis.targets.begin(), nemesis.targets.end(), kMinority) > 0 ||
          AnyFaultHas(&Nemesis::changes_version, nemesis) ||
          nemesis.faults.size() >
-             (run.provenance.compose.empty() && !HasServices(run.nodes) ? kMostKindsInTimetable : 0);
+             (run.provenance.compose.empty() && !HasSeveralServices(run) ? kMostKindsInTimetable : 0);
 }
 
 Duration DefaultInitTimeout(const RunConfig& run) {
@@ -324,8 +311,8 @@ Duration DefaultInitTimeout(const RunConfig& run) {
   if (HasNode(run, &NodeTraits::defines_operations))
     timeout = std::max(timeout, std::min(run.network.latency, Seconds(1)) * kSetupMessages);
   // Services start one after the other, and gyre waits in vain for each worker to listen.
-  if (!HasServices(run.nodes)) return timeout;
-  return std::max({timeout, Seconds(60), Seconds(40) + kTimeToListen * std::ssize(run.nodes)});
+  if (!HasNode(run, &NodeTraits::listens)) return timeout;
+  return std::max({timeout, Seconds(60), Seconds(40) + kTimeToListen * static_cast<int64_t>(LastRankOf(run.nodes) + 2)});
 }
 
 // Sets the defaults that depend on the other options of `asked`, except for the options that were given. It can be
@@ -415,23 +402,18 @@ absl::StatusOr<std::string> ResolveBin(const std::string& bin, std::string_view 
                              found ? "." : "; give the program's path, or a name on PATH."));
 }
 
-static absl::Status ResolveOnce(OtherWords* words, RunOptions* options, const std::string& store) {
+absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::string& store) {
   RunConfig& run = options->config;
   if (absl::Status status = ResolveFiles(options); !status.ok()) return status;
   run.program.args = words->program_arguments;
   const std::vector<std::string> named_faults = run.nemesis.faults;
   run.nemesis.faults = WithStandardFaults(std::move(run.nemesis.faults));
   if (IsWorkloadCommand(run.workload)) run.provenance.workload = run.workload;
-  const bool has_services = !options->service.empty() || !options->setup.empty() || !options->supervise.empty();
-  const bool serves = has_services || !options->serve.empty();
-  if (serves && !has_services) {
-    if (absl::Status status = ReadServeCommand(*words, options); !status.ok()) return status;
-  }
+  const bool serves = !options->service.empty() || !options->serve.empty();
   const bool has_containers = !options->compose.empty();
-  absl::Status nodes = (has_services     ? ResolveServices
-                        : has_containers ? ResolveCompose
-                                         : ResolveNodes)(words, options);
-  for (NodeConfig& node : run.nodes) node.traits.listens = serves;
+  if (!options->serve.empty()) run.nodes = DefaultServedNodes();
+  absl::Status nodes = has_containers && !serves ? ResolveCompose(words, options) : ResolveNodes(words, options);
+  if (nodes.ok()) nodes = ResolveServices(*words, options);
   const bool has_test = (has_containers || serves) && run.workload == kCommandsWorkload && !options->client.empty();
   if (nodes.ok() && has_test) nodes = ResolveExistingTest(store, words, options);
   if (nodes.ok() && !run.provenance.workload.empty()) nodes = ResolveWorkloadProgram(store, words, options);
@@ -472,31 +454,6 @@ static absl::Status ResolveOnce(OtherWords* words, RunOptions* options, const st
   }
   if (!HasNode(run, &NodeTraits::defines_operations)) NoteOptionsOfOtherWorkloads(run, words);
   NoteIdleFaults(run, words);
-  return absl::OkStatus();
-}
-
-// A command that starts as plain words keeps that meaning. Otherwise a shell gets its turn.
-absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::string& store) {
-  OtherWords shell_words = *words;
-  RunOptions with_shell = *options;
-  absl::Status status = ResolveOnce(words, options, store);
-  const auto& differences = options->shell_differences;
-  for (const auto& [option, difference] : differences) words->notes.push_back(NoteOfDifference(option, difference));
-  if (differences.empty() || (status.ok() && ServersStart(options->config))) return status;
-  for (const auto& [option, difference] : differences) {
-    // A shell would silently drop the variable. A name with lowercase letters is part of a word, as in Outer$Inner.
-    const std::string& name = difference.variable;
-    if (name.empty() || absl::AsciiStrToUpper(name) != name) continue;
-    return absl::InvalidArgumentError(Concat(option, ": the servers do not start, and $", difference.variable,
-                                             " is not set for them. Set it with --env ", difference.variable,
-                                             "=VALUE, or put it in single quotes."));
-  }
-  with_shell.prefers_shell = true;
-  if (!ResolveOnce(&shell_words, &with_shell, store).ok() || !ServersStart(with_shell.config)) return status;
-  for (const auto& [option, difference] : with_shell.shell_differences)
-    shell_words.notes.push_back(NoteOfDifference(option, difference));
-  *words = std::move(shell_words);
-  *options = std::move(with_shell);
   return absl::OkStatus();
 }
 

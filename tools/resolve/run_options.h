@@ -10,7 +10,6 @@
 
 #include "absl/status/statusor.h"
 #include "tools/base/command_line.h"
-#include "tools/resolve/shell_syntax.h"
 #include "tools/run/config.h"
 
 namespace gyre {
@@ -38,9 +37,6 @@ struct MaelstromOptions {
 
 struct RunOptions {
   RunConfig config;
-  // Not options: the servers' commands that a shell would read differently, by option, and whether a shell runs them.
-  std::vector<std::pair<std::string, ShellDifference>> shell_differences;
-  bool prefers_shell = false;
   // What the config has in another form.
   std::vector<std::string> adapter =
       Option(&adapter, {}, {.name = "adapter",
@@ -102,7 +98,7 @@ struct RunOptions {
       &properties, "", {.name = "properties", .takes = "PROGRAM", .help = kPropertiesHelp, .role = OptionRole::kCheck});
   std::string serve = Option(&serve, "", {.name = "serve",
                                           .takes = "COMMAND",
-                                          .help = "Run one server on the nodes n0, n1, ...",
+                                          .help = "Add a service with the replicas n0, n1, ...",
                                           .role = OptionRole::kProgram});
   std::vector<std::string> service = Option(&service, {}, {.name = "service",
                                                            .takes = "NAMES=COMMAND",

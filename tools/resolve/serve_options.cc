@@ -3,18 +3,18 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
-#include <system_error>
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/project.h"
+#include "sim/host/host.h"
+#include "sim/nodes/program_words.h"
 #include "tools/base/console.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/node_command.h"
-#include "tools/resolve/shell_line.h"
 #include "tools/run/run.h"
 #include "tools/run/serve.h"
 #include "tools/run/service_setup.h"
@@ -81,36 +81,15 @@ absl::Status RequireOwnClients(std::string_view option, const OtherWords& words,
              "`gyre new python workload` writes a workload program."));
 }
 
-// A node that starts in an empty directory needs the absolute path in `python3 server.py`.
-void MakeFileArgumentsAbsolute(Program* program) {
-  for (std::string& argument : program->args) {
-    std::error_code ignored;
-    if (!std::filesystem::is_regular_file(argument, ignored)) continue;
-    argument = std::filesystem::absolute(argument, ignored).lexically_normal();
-  }
-}
-
-// gyre cannot rewrite the paths in a script.
-absl::Status CheckFilesOfScript(std::string_view option, const Words& words, const RunConfig& run) {
-  for (const std::string& word : run.directory.empty() && run.files.empty() ? words : Words()) {
-    if (word.starts_with('/') || !Exists(word) || IsDirectory(word)) continue;
-    return absl::InvalidArgumentError(Concat(option,
-                                             ": the command runs through a shell in an empty directory, which lacks ",
-                                             ShellWord(word), ". ", kViewAdvice));
-  }
-  return absl::OkStatus();
-}
-
-std::string* PathVariableOf(Program* program) {
+// Returns nullptr if the program's PATH stays as it is.
+std::string* PathVariableOf(const RunConfig& run, Program* program) {
   const auto found = std::ranges::find(program->env, "PATH", &Environment::value_type::first);
-  return found == program->env.end() ? nullptr : &found->second;
+  return found == program->env.end() || (run.directory.empty() && !program->is_script()) ? nullptr : &found->second;
 }
 
 // The PATH of nodes, after each directory of the caller's PATH that has a program or an interpreter of the command.
 std::string SearchPathFor(const Program& program) {
-  Words programs = {program.bin};
-  if (program.bin.ends_with("sh") && program.args.size() == 2)
-    programs = absl::StrSplit(program.args[1], absl::ByAnyChar(" \t\n;&|()'\""), absl::SkipEmpty());
+  const Words programs = program.bin.ends_with("sh") ? WordsOfProgram(program) : Words{program.bin};
   const Words callers = absl::StrSplit(Project::Around(".").WithRealPaths(CallersVariable("PATH")), ':');
   Words directories = absl::StrSplit(kNodePath, ':');
   const auto usual = std::ssize(directories);
@@ -141,8 +120,6 @@ absl::Status ChangeServices(std::string_view option, const Words& names, NodeLis
 
 }  // namespace
 
-bool ServersStart(const RunConfig& config) { return TryStart(config) == kStarted; }
-
 // One command resolves its test several times, and each try costs a whole start.
 void ChooseServingUser(RunConfig* config) {
   using Choice = std::pair<std::vector<NodeSpec>, std::string>;
@@ -163,84 +140,70 @@ void ChooseServingUser(RunConfig* config) {
   if (as_root == kStarted || other == kStarted) known.emplace_back(servers, config->serve_as);
 }
 
-absl::Status ReadServeCommand(const OtherWords& words, RunOptions* options) {
-  RunConfig& run = options->config;
-  if (!run.program.bin.empty() || !options->compose.empty() || words.has_program_arguments) {
-    return absl::InvalidArgumentError(
-        "--serve takes the whole command of a server. It cannot be combined with --bin, --compose or words after --.");
-  }
-  if (absl::Status status = RequireOwnClients("--serve", words, options); !status.ok()) return status;
-  const absl::StatusOr<NamedProgram> named = ReadServerCommand("--serve", Concat("=", options->serve), options);
-  if (!named.ok()) return named.status();
-  run.nodes = DefaultServedNodes();
-  static_cast<Program&>(run.program) = named->program;
-  options->env = named->variables;
-  return absl::OkStatus();
-}
-
-absl::StatusOr<NamedProgram> ReadNamedProgram(std::string_view option, const std::string& text, Words variables) {
-  const absl::StatusOr<NodeCommand> command = ParseNodeCommand(option, text);
+absl::StatusOr<NamedProgram> ReadServerCommand(std::string_view option, const std::string& text,
+                                               const RunOptions& options) {
+  const LocalFiles local = !options.config.directory.empty()                  ? LocalFiles::kNone
+                           : options.service.empty() && options.serve.empty() ? LocalFiles::kProgram
+                                                                              : LocalFiles::kProgramAndArguments;
+  const absl::StatusOr<NodeCommand> command = ParseNodeCommand(option, text, local);
   if (!command.ok()) return command.status();
+  Words variables = options.env;
   variables.insert(variables.end(), command->variables.begin(), command->variables.end());
-  const absl::StatusOr<Environment> environment = NodeEnvironment(variables);
-  if (!environment.ok()) return environment.status();
-  const Words& words = command->words;
-  return NamedProgram{command->nodes, {words[0], {words.begin() + 1, words.end()}, *environment}, variables};
-}
-
-absl::StatusOr<NamedProgram> ReadServerCommand(std::string_view option, const std::string& text, RunOptions* options) {
-  const size_t start = std::min(text.find('='), text.size() - 1) + 1;
-  const auto read = [&](const std::string& line) {
-    return ReadNamedProgram(option, text.substr(0, start) + line, options->env);
-  };
-  absl::StatusOr<NamedProgram> named = read(WithoutComments(text.substr(start)));
-  if (!named.ok()) return named;
-  const ShellReading reading = ReadShellLine(text.substr(start), named->program.env, options->prefers_shell);
-  named = read(reading.line);
-  if (!named.ok()) return named;
-  Program& program = named->program;
-  if (!reading.difference.word.empty()) options->shell_differences.emplace_back(option, reading.difference);
-  if (reading.shell.empty()) {
-    if (options->config.directory.empty()) MakeFileArgumentsAbsolute(&program);
-    return named;
+  const absl::StatusOr<Environment> env = NodeEnvironment(variables);
+  if (!env.ok()) return env.status();
+  const Program program = command->ToProgram(*env);
+  const bool has_own_home = std::ranges::count(*env, Environment::value_type("HOME", kNodeDirectory)) > 0;
+  for (const std::string& word : command->is_script&& has_own_home ? WordsOfProgram(program) : Words()) {
+    if (!word.starts_with("~/") || !Exists(CallersVariable("HOME") + word.substr(1))) continue;
+    return absl::InvalidArgumentError(Concat(option, ": ~ is the node's own directory, which lacks ",
+                                             ShellWord(word.substr(2)),
+                                             ". Write the absolute path, or add --env HOME."));
   }
-  program.args.push_back(program.bin);
-  if (absl::Status status = CheckFilesOfScript(option, program.args, options->config); !status.ok()) return status;
-  const Program shell = {reading.shell, {"-c", ServerScriptOf(reading.line)}, *NodeEnvironment(options->env)};
-  return NamedProgram{named->nodes, shell, options->env};
+  return NamedProgram{command->nodes, program, variables};
 }
 
-void ExtendSearchPath(Program* program) {
-  std::string* const path = PathVariableOf(program);
+void ExtendSearchPath(const RunConfig& run, Program* program) {
+  std::string* const path = PathVariableOf(run, program);
   if (path != nullptr && *path == kNodePath) *path = SearchPathFor(*program);
 }
 
-void ResetSearchPath(Program* program) {
-  std::string* const path = PathVariableOf(program);
+void ResetSearchPath(const RunConfig& run, Program* program) {
+  std::string* const path = PathVariableOf(run, program);
   if (path != nullptr && *path != kNodePath && *path == SearchPathFor(*program)) *path = kNodePath;
 }
 
-absl::Status ResolveServices(OtherWords* words, RunOptions* options) {
+absl::Status ResolveServices(const OtherWords& words, RunOptions* options) {
   RunConfig& run = options->config;
-  if (options->service.empty())
+  const bool is_counted = options->service.empty();
+  if (is_counted && options->serve.empty()) {
+    if (options->setup.empty() && options->supervise.empty()) return absl::OkStatus();
     return absl::InvalidArgumentError("--setup and --supervise need --service NAME=COMMAND.");
-  for (const char* other : {"bin", "compose", "node", "node-count", "nodes", "nodes-file", "serve"}) {
-    if (std::ranges::count(words->given, other) == 0 && !words->has_program_arguments) continue;
-    return absl::InvalidArgumentError(Concat("--service names the nodes and their commands, so remove ",
-                                             words->has_program_arguments ? "the words after --" : Concat("--", other),
-                                             "."));
   }
-  absl::Status status = RequireOwnClients("--service", *words, options);
+  const char* const option = is_counted ? "--serve" : "--service";
+  Words excluded = {"bin", "compose"};
+  if (!is_counted) excluded.insert(excluded.end(), {"node", "node-count", "nodes", "nodes-file", "serve"});
+  const auto other = std::ranges::find_first_of(excluded, words.given);
+  if (other != excluded.end() || words.has_program_arguments) {
+    return absl::InvalidArgumentError(Concat(option, " names the nodes and their commands, so remove ",
+                                             words.has_program_arguments ? "the words after --" : "--" + *other, "."));
+  }
+  absl::Status status = RequireOwnClients(option, words, options);
+  const Words services =
+      is_counted ? Words{Concat(absl::StrJoin(NodeNames(run.nodes), ","), "=", options->serve)} : options->service;
   run.nodes.clear();
-  for (uint64_t rank = 0; rank < options->service.size(); ++rank) {
-    const auto named = ReadServerCommand("--service", options->service[rank], options);
+  for (uint64_t rank = 0; rank < services.size(); ++rank) {
+    const auto named = ReadServerCommand(option, services[rank], *options);
     if (!named.ok()) return named.status();
-    for (const std::string& name : named->nodes)
-      run.nodes.push_back({.name = name, .program = named->program, .service = ServiceSettings{rank}});
+    for (const std::string& name : named->nodes) {
+      run.nodes.push_back(
+          {.name = name, .traits = node_kind::kServer, .service = {{.rank = rank, .is_counted = is_counted}}});
+      if (!is_counted) run.nodes.back().program = named->program;
+    }
     static_cast<Program&>(run.program) = named->program;
+    if (is_counted) options->env = named->variables;
   }
   for (const std::string& text : options->setup) {
-    const auto named = ReadServerCommand("--setup", text, options);
+    const auto named = ReadServerCommand("--setup", text, *options);
     if (!named.ok()) return named.status();
     status.Update(ChangeServices("--setup", named->nodes, &run.nodes,
                                  [&](ServiceSettings* each) { each->setup = named->program; }));
@@ -252,14 +215,8 @@ absl::Status ResolveServices(OtherWords* words, RunOptions* options) {
 
 Words ServeWords(const RunConfig& config) {
   const auto shown = [&](const Words& names, const Program& program) {
-    const Words& args = program.args;
-    const bool is_script = args.size() == 2 && args[0] == "-c" && program.env == config.program.env &&
-                           ReadShellLine(args[1], program.env).shell == program.bin &&
-                           ServerScriptOf(WithoutComments(args[1])) == args[1];
-    return is_script ? Concat(absl::StrJoin(names, ","), "=", args[1])
-                     : ShowNodeCommand(names, program, config.program.env);
+    return ShowNodeCommand(names, program, config.program.env);
   };
-  if (!HasServices(config.nodes)) return {"--serve", shown({}, config.program).substr(1)};
   std::map<uint64_t, Words> ranks;
   Words supervised;
   Words setups;
@@ -269,7 +226,8 @@ Words ServeWords(const RunConfig& config) {
     if (node.service->restarts) supervised.push_back(node.name);
     if (node.service->setup) setups.insert(setups.end(), {"--setup", shown({node.name}, *node.service->setup)});
   }
-  Words words;
+  if (!HasNamedServices(config.nodes)) ranks.clear();
+  Words words = ranks.empty() ? Words{"--serve", shown({}, config.program).substr(1)} : Words();
   for (const auto& [rank, names] : ranks) {
     words.insert(words.end(), {"--service", shown(names, ProgramOf(config, *FindNode(config.nodes, names[0])))});
   }

@@ -37,7 +37,7 @@ std::map<std::string, Program> OwnPrograms(const RunConfig& config, NodeTrait tr
 // "--node n2,n3=/x/server", for each program that is not that of --bin.
 void AddNodes(const RunConfig& config, PrintedCommand* command) {
   std::map<std::string, Program> left = OwnPrograms(config, &NodeTraits::is_server);
-  while (!left.empty() && !HasServices(config.nodes)) {
+  while (!left.empty() && !HasNamedServices(config.nodes)) {
     const Program program = left.begin()->second;
     std::vector<std::string> nodes;
     for (const auto& [node, own] : left) {
@@ -97,7 +97,7 @@ void AddEnvironment(const RunConfig& config, const Environment& usual, PrintedCo
 RunConfig WithTypedPaths(RunConfig config, const PrintedCommand& command) {
   const bool resolves_arguments = HasNode(config, &NodeTraits::listens) && config.directory.empty();
   for (Program* program : ProgramsOf(config)) {
-    if (!config.directory.empty()) ResetSearchPath(program);
+    ResetSearchPath(config, program);
     program->bin = command.Relative(program->bin);
     const std::string name = std::filesystem::path(program->bin).filename();
     Words ignored;
@@ -124,7 +124,7 @@ Environment AddChangedOptions(const RunConfig& config, PrintedCommand* command) 
   for (size_t i = 0; i < given.entries().size(); ++i) {
     const std::string_view name = given.entries()[i].spec.name;
     if (name == "workload" || name == "bin" || name == "env" || name == "seed") continue;
-    if (name == "nodes" && (!config.provenance.compose.empty() || HasServices(config.nodes))) continue;
+    if (name == "nodes" && (!config.provenance.compose.empty() || HasNamedServices(config.nodes))) continue;
     const Json value = given.entries()[i].show();
     if (value == otherwise.entries()[i].show()) continue;
     if (name == "nodes" && AreCounted(TextsOf(value))) {

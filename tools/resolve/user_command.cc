@@ -1,16 +1,15 @@
 #include "tools/resolve/user_command.h"
 
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
-#include <cstdlib>
 #include <filesystem>
 #include <map>
 
 #include "absl/strings/str_join.h"
 #include "sim/base/check.h"
+#include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/input_watch.h"
@@ -103,12 +102,12 @@ absl::Status AddDocker(const UserCommandOptions& options, RunConfig* config) {
 absl::Status Prepare(const UserCommandOptions& options) {
   if (options.prepare.empty()) return absl::OkStatus();
   std::fflush(nullptr);
-  const int status = std::system(options.prepare.c_str());  // NOLINT(cert-env33-c): the user's own line
+  const int status = WaitForChild(StartChild({kBash, "-c", options.prepare}));
   WatchInputs();
   if (status == 0) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      Concat("--prepare: ", ShellWord(options.prepare), " failed with ", WIFEXITED(status) ? "status " : "signal ",
-             WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), ", so nothing was run."));
+  return absl::FailedPreconditionError(Concat("--prepare: ", ShellWord(options.prepare),
+                                              status < 0 ? " was killed" : Concat(" failed with status ", status),
+                                              ", so nothing was run."));
 }
 
 absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, const Words& command,

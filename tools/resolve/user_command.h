@@ -62,7 +62,7 @@ struct UserCommandOptions {
       Option(&time_limit, Seconds(660), {.name = "time-limit", .takes = "SECONDS", .help = "Timeout, in virtual time"});
 };
 
-// Runs the --prepare command in the caller's shell and directory.
+// Runs the --prepare command with the caller's environment and directory.
 absl::Status Prepare(const UserCommandOptions& options);
 
 // The run of `command` in the current directory. `store` looks empty to the command, so earlier seeds cannot affect it.

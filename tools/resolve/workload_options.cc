@@ -9,8 +9,8 @@
 #include "absl/strings/ascii.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/nodes/program_words.h"
 #include "tools/resolve/existing_test.h"
-#include "tools/resolve/interpreter.h"
 #include "tools/resolve/node_command.h"
 #include "tools/run/containers.h"
 #include "tools/run/properties.h"
@@ -22,12 +22,12 @@ namespace {
 
 // The stem of the workload's source or binary: "seats" for `node ./seats.js --fast`.
 std::string NameOfWorkload(const Program& program) {
-  std::string path = program.bin;
-  const auto script = std::find_if(program.args.begin(), program.args.end(), [](const std::string& argument) {
+  const Words words = WordsOfProgram(program);
+  const auto script = std::find_if(words.begin() + 1, words.end(), [](const std::string& argument) {
     std::error_code ignored;
     return std::filesystem::is_regular_file(argument, ignored);
   });
-  if (script != program.args.end()) path = *script;
+  const std::string& path = script == words.end() ? program.bin : *script;
   constexpr size_t kMaxLength = 48;
   std::string name = std::filesystem::path(path).stem().string().substr(0, kMaxLength);
   for (char& c : name) {
@@ -87,7 +87,7 @@ absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words,
   run.keeps_clients = description.keeps_clients;
   run.has_trials = description.serial.has_value();
   for (const NodeConfig& each : run.nodes) {
-    const bool is_last = each.service.has_value() && each.service->rank + 1 == options->service.size();
+    const bool is_last = each.service && each.service->rank > 0 && each.service->rank == LastRankOf(run.nodes);
     if (is_last && description.nodes.empty()) run.asked.push_back(each.name);
   }
   for (const std::string& name : run.asked) {
@@ -111,15 +111,12 @@ absl::Status ResolveProperties(const std::string& typed, std::vector<std::string
   if (typed.empty()) return absl::OkStatus();
   const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--properties", Concat("=", typed));
   if (!command.ok()) return command.status();
-  const absl::StatusOr<std::string> bin = ResolveBin(command->words[0], "--properties");
-  if (!bin.ok()) return bin.status();
-  Program program = {BehindShim(*bin, notes), {command->words.begin() + 1, command->words.end()}};
-  program.interpreter = InterpreterOf(program.bin, notes);
   std::map<std::string, std::string> variables;
   for (const std::string& text : command->variables)
     variables[text.substr(0, text.find('='))] = text.substr(text.find('=') + 1);
-  program.env.assign(variables.begin(), variables.end());
-  std::error_code ignored;  // ResolveBin has found the directory
+  Program program = command->ToProgram({variables.begin(), variables.end()});
+  if (absl::Status status = FindProgram("--properties", &program, notes); !status.ok()) return status;
+  std::error_code ignored;  // FindProgram has found the directory
   run->properties = {std::move(program), std::filesystem::current_path(ignored)};
   run->provenance.properties = typed;
   const absl::StatusOr<std::unique_ptr<WorkloadProgram>> started = StartPropertiesProgram(*run);

@@ -167,7 +167,7 @@ struct RunConfig {
   Duration init_timeout = Option(&init_timeout, kUsualInitTimeout,
                                  {.name = "init-timeout",
                                   .takes = "SECONDS",
-                                  .help = "Time for a node to start (default: 10; 60 with --service, 300 with "
+                                  .help = "Time for a node to start (default: 10; 60 for services, 300 with "
                                           "--compose)",
                                   .page = HelpPage::kLimits,
                                   .role = OptionRole::kCheck});

@@ -38,6 +38,12 @@ bool HasContainers(const NodeList& nodes) {
   return std::ranges::any_of(nodes, [](const NodeConfig& node) { return node.container.has_value(); });
 }
 
+uint64_t LastRankOf(const NodeList& nodes) {
+  uint64_t last = 0;
+  for (const NodeConfig& node : nodes) last = std::max(last, node.service ? node.service->rank : 0);
+  return last;
+}
+
 bool IsContainer(const NodeList& nodes, std::string_view name) {
   const NodeConfig* node = FindNode(nodes, name);
   return node != nullptr && node->container.has_value();

@@ -41,6 +41,7 @@ using NodeTrait = bool NodeTraits::*;
 
 // The combinations that the command line and run.json can express. Only tools/resolve and that file's reader use them.
 namespace node_kind {
+inline constexpr NodeTraits kServer{.is_server = true, .listens = true};
 inline constexpr NodeTraits kAdapter{.forwards = true};
 inline constexpr NodeTraits kClient{.is_client = true, .paces_itself = true};
 inline constexpr NodeTraits kWorkload{.is_client = true, .defines_operations = true};
@@ -54,11 +55,12 @@ inline constexpr NodeTraits kCommand{.paces_itself = true,
                                      .takes_aimed_pauses = true};
 }  // namespace node_kind
 
-// The settings of a node from `--service`.
+// The settings of a node that listens.
 struct ServiceSettings {
   uint64_t rank = 0;  // services start in this order, and the nodes of one rank are replicas
   std::optional<Program> setup = {};
-  bool restarts = false;  // after an exit
+  bool restarts = false;    // after an exit
+  bool is_counted = false;  // of --serve: a run may have any number of replicas, and each must listen
 };
 
 struct NodeConfig {
@@ -89,7 +91,10 @@ NodeConfig* FindNode(NodeList& nodes, std::string_view name);
 // The first node with that trait, or nullptr.
 const NodeConfig* FindNode(const NodeList& nodes, NodeTrait trait);
 bool HasContainers(const NodeList& nodes);
-inline bool HasServices(const NodeList& nodes) { return !nodes.empty() && nodes[0].service.has_value(); }
+inline bool HasNamedServices(const NodeList& nodes) {
+  return !nodes.empty() && nodes[0].service.has_value() && !nodes[0].service->is_counted;
+}
+uint64_t LastRankOf(const NodeList& nodes);
 bool IsContainer(const NodeList& nodes, std::string_view name);
 
 std::vector<const NodeConfig*> SortedByName(const NodeList& nodes);

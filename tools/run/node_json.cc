@@ -317,20 +317,29 @@ absl::Status ReadDocker(const Json& json, RunConfig* config) {
 }
 
 absl::Status ReadServe(const Json& json, RunConfig* config) {
-  for (NodeConfig& node : config->nodes) node.traits.listens = node.traits.is_server && json == Json(true);
+  for (NodeConfig& node : config->nodes) {
+    node.traits.listens = node.traits.is_server && json == Json(true);
+    if (node.traits.listens) node.service = {.is_counted = true};
+  }
   return absl::OkStatus();
 }
 
 Json WriteServices(const RunConfig& config) {
+  // The field `serve` implies these.
+  const auto is_implied = [](const NodeConfig& node) {
+    return !node.service || (node.service->is_counted && !node.service->setup && !node.service->restarts);
+  };
+  if (std::ranges::all_of(config.nodes, is_implied)) return {};
   Json::Object services;
   for (const NodeConfig& node : config.nodes) {
     if (!node.service.has_value()) continue;
     Json fields = Json::ObjectOf({{"rank", node.service->rank}, {"restarts", node.service->restarts}});
+    if (node.service->is_counted) fields.Set("counted", true);
     if (node.service->setup)
       fields.Set("setup", VersionOf({.name = node.name, .program = node.service->setup}, config));
     services.emplace_back(node.name, std::move(fields));
   }
-  return services.empty() ? Json() : Json(std::move(services));
+  return services;
 }
 
 absl::Status ReadServices(const Json& json, RunConfig* config) {
@@ -345,7 +354,8 @@ absl::Status ReadServices(const Json& json, RunConfig* config) {
       if (absl::Status status = ReadHostProgram("services", *fields->Find("setup"), *config, &setup); !status.ok())
         return status;
     }
-    node.service = ServiceSettings{rank->AsUint(), setup.program, IsTrueIn(*fields, "restarts")};
+    node.service =
+        ServiceSettings{rank->AsUint(), setup.program, IsTrueIn(*fields, "restarts"), IsTrueIn(*fields, "counted")};
   }
   return absl::OkStatus();
 }

@@ -302,7 +302,7 @@ void AdaptNodes(const RunConfig& config, const std::vector<NodeSpec>& specs, Tes
     if (!config.nodes[i].traits.listens) continue;
     const std::optional<StartCrash> start = StartCrashOf(config);
     const Crash crash = start.has_value() && start->node == specs[i].name ? start->crash : Crash();
-    node = MakeServerNode(std::move(node), config.nodes[i].service.has_value(), crash);
+    node = MakeServerNode(std::move(node), StartsInOrder(config), crash);
   }
 }
 

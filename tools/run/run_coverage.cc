@@ -111,7 +111,7 @@ ErrorCounts ErrorCountsOf(const RunConfig& config, const History& history) {
 // The name must not depend on the number of nodes, which a sweep may vary.
 std::string NameOfReplicas(const RunConfig& config, const std::vector<const NodeConfig*>& replicas) {
   const bool is_named =
-      replicas[0]->container || replicas[0]->program || replicas[0]->service || HasSeveralServices(config);
+      replicas[0]->container || replicas[0]->program || HasNamedServices(config.nodes) || HasSeveralServices(config);
   if (!is_named) return "nodes";
   std::string prefix = replicas[0]->name;
   std::vector<std::string> names;

@@ -15,7 +15,7 @@ using NodeLists = std::map<std::string, std::vector<std::string>>;
 
 // Replaces {name} by the list, joined by commas, and {name:format} by the list of `format` with each element for %s.
 // All other braces stay, so that an argument can be JSON or a shell script.
-std::string WithPlaceholdersFilled(const std::string& word, const NodeLists& lists) {
+std::string WithPlaceholdersFilled(const std::string& word, const NodeLists& lists, bool is_script = false) {
   std::string filled;
   for (size_t i = 0; i < word.size(); ++i) {
     const size_t close = word[i] == '{' && (i == 0 || word[i - 1] != '$') ? word.find('}', i) : std::string::npos;
@@ -30,6 +30,9 @@ std::string WithPlaceholdersFilled(const std::string& word, const NodeLists& lis
     filled += absl::StrJoin(list->second, ",", [&](std::string* out, const std::string& element) {
       *out += absl::StrReplaceAll(format, {{"%s", element}});
     });
+    // bash would drop an empty word that has no quotes.
+    const bool is_quoted = std::ranges::count(filled, '"') % 2 == 1 || std::ranges::count(filled, '\'') % 2 == 1;
+    if (is_script && list->second.empty() && !is_quoted) filled += "''";
     i = close;
   }
   return filled;
@@ -40,7 +43,7 @@ std::string WithPlaceholdersFilled(const std::string& word, const NodeLists& lis
 Program ServedProgramOf(const RunConfig& config, const NodeConfig& node) {
   NodeLists lists = {{"node", {node.name}}, {"nodes", {}}, {"peers", {}}};
   for (const NodeConfig& other : config.nodes) {
-    if (!other.traits.listens || (node.service && other.service->rank != node.service->rank)) continue;
+    if (!other.service || other.service->rank != node.service->rank) continue;
     if (other.name == node.name) lists["index"] = {Concat(lists["nodes"].size())};
     lists["nodes"].push_back(other.name);
     if (other.name != node.name) lists["peers"].push_back(other.name);
@@ -51,7 +54,7 @@ Program ServedProgramOf(const RunConfig& config, const NodeConfig& node) {
       {{"GYRE_INDEX", "{index}"}, {"GYRE_NODE", "{node}"}, {"GYRE_NODES", "{nodes}"}, {"GYRE_PEERS", "{peers}"}});
   program.env.assign(variables.begin(), variables.end());
   for (auto& [name, value] : program.env) value = WithPlaceholdersFilled(value, lists);
-  for (std::string& argument : program.args) argument = WithPlaceholdersFilled(argument, lists);
+  for (std::string& argument : program.args) argument = WithPlaceholdersFilled(argument, lists, program.is_script());
   return program;
 }
 
@@ -62,19 +65,18 @@ std::vector<SetupRequest> SetupWithServers(const RunConfig& config, std::vector<
   };
   const std::vector<std::string> asked =
       HasNode(config, &NodeTraits::defines_operations) ? AskedNodes(config) : config.asked;
+  const bool is_ordered = StartsInOrder(config);
   std::map<uint64_t, std::vector<size_t>> requests;  // by rank
   for (const NodeConfig& node : config.nodes) {
-    const bool must_listen = std::ranges::count(asked, node.name) > 0;
-    if (node.service.has_value()) {
+    if (!node.service.has_value()) continue;
+    // The program of --node may be a worker.
+    const bool must_listen = std::ranges::count(asked, node.name) > 0 || (node.service->is_counted && !node.program);
+    if (is_ordered || !must_listen) {
       requests[node.service->rank + 1].push_back(setup.size());
       listen(node, kTimeToListen, requests[node.service->rank]);
-      setup.back().starts_program = true;
-      if (must_listen) listen(node, std::nullopt, {setup.size() - 1});
-    } else if (node.traits.listens) {
-      // A program of --node may be a worker, or a slow server. So it gets almost all of the time.
-      const bool may_be_worker = node.program.has_value() && !must_listen;
-      listen(node, may_be_worker ? std::optional(config.init_timeout * 99 / 100) : std::nullopt, {});
+      setup.back().starts_program = is_ordered;
     }
+    if (must_listen) listen(node, std::nullopt, is_ordered ? std::vector{setup.size() - 1} : std::vector<size_t>());
   }
   return setup;
 }

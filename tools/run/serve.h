@@ -1,4 +1,4 @@
-// `--serve COMMAND`: an ordinary server as each node (NodeTraits::listens). Pure functions.
+// Services: nodes that run ordinary servers (NodeTraits::listens). Pure functions.
 #pragma once
 
 #include <string>
@@ -17,6 +17,9 @@ inline constexpr char kViewAdvice[] =
 
 // The node's program, with its placeholders replaced and with GYRE_NODE and the related environment variables.
 Program ServedProgramOf(const RunConfig& config, const NodeConfig& node);
+
+// Whether a service waits for its turn. A single one starts at once.
+inline bool StartsInOrder(const RunConfig& config) { return LastRankOf(config.nodes) > 0; }
 
 // Adds the requests that start the servers and wait until they are ready (sim/nodes/server_node.h).
 std::vector<SetupRequest> SetupWithServers(const RunConfig& config, std::vector<SetupRequest> setup);

@@ -26,7 +26,7 @@ absl::Status CheckStartCrash(const RunConfig& config) {
   const NodeConfig* node = start.has_value() ? FindNode(config.nodes, start->node) : nullptr;
   if (node != nullptr && node->traits.listens) return absl::OkStatus();
   return absl::InvalidArgumentError(
-      "--start-crash needs kill or power, a node of --serve or --service, and a number, such as kill:db:16.");
+      "--start-crash needs kill or power, a node of a service, and a number, such as kill:db:16.");
 }
 
 std::string StartCrashOfSweep(uint64_t seed, RunConfig config) {

@@ -22,7 +22,8 @@ std::vector<StandingProcess> ProcessesOf(const std::vector<NodeState*>& nodes) {
       const auto threads = std::ranges::count_if(node->threads, [&](const auto& thread) {
         return thread->process == process.get() && thread->state != ThreadState::kDead;
       });
-      standing.push_back({node->name, process->pid, process->ns_pid, static_cast<uint32_t>(threads), hosts});
+      standing.push_back({node->name, process->pid, process->ns_pid, static_cast<uint32_t>(threads),
+                          node->spec->container.has_value(), hosts});
     }
   }
   return standing;

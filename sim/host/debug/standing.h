@@ -14,6 +14,7 @@ struct StandingProcess {
   int pid = 0;       // as the machine sees it
   int node_pid = 0;  // as the node sees it
   uint32_t threads = 0;
+  bool is_in_container = false;
   std::string hosts;  // the node's /etc/hosts, which only a traced process gets; may be empty
 };
 

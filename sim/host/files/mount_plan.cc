@@ -21,6 +21,7 @@
 #include "sim/host/files/project_scan.h"
 #include "sim/host/files/split_directory.h"
 #include "sim/host/tracee/host_config.h"
+#include "sim/nodes/program_words.h"
 
 namespace gyre {
 namespace {
@@ -320,7 +321,7 @@ const MountPlan& PlanMounts(const Program& program, bool network, const std::opt
   if (network) planner.ShowPath("/etc/resolv.conf", false);  // often a link into /run
   planner.ShowPath(bin, false);
   if (!interpreter.empty()) planner.ShowPath(interpreter[0], false);
-  for (const std::string& arg : args) {
+  for (const std::string& arg : program.is_script() ? WordsOfScript(args[1]) : args) {
     size_t value = arg.find('=') + 1;  // 0 without one: the argument itself
     for (const std::string& list : {arg, arg.substr(value)}) {
       if (list.starts_with("/")) planner.ShowList(list);
@@ -338,10 +339,10 @@ const MountPlan& PlanMounts(const Program& program, bool network, const std::opt
   const Project project(relocation.ToReal(view.root));
   if (CanBeProject(project.root())) planner.CoverProject(project.root());
   const std::string start = relocation.ToReal(view.directory);
-  if (!start.empty()) {
+  if (!start.empty() || program.is_script()) {
     for (const auto& [name, value] : env) planner.ShowList(value);
-    planner.CoverView(start);
   }
+  if (!start.empty()) planner.CoverView(start);
   if (command.has_value()) {
     planner.CoverProject(directory, FindForeignFiles(directory));
   } else if (!Project(start).Contains(RealPathOf(bin)) || !CanBeProject(start)) {

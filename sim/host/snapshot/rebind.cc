@@ -22,9 +22,10 @@ void RebindPart(NodeIdentity& part, const Renumbering& /*numbers*/) {
 // SavedNode sets `stub`. `virtual_pids` and `real_pids` are only used without a pid namespace, which a snapshot needs.
 void RebindPart(NodeThreads& part, const Renumbering& numbers) {
   [[maybe_unused]] auto& [stub, getfd_denied, user_namespace, nests_users, pid_namespace, pids_given, virtual_pids,
-                          real_pids, main, processes, futex_queue, seen_wait, threads, by_tid, run_queue, running,
-                          parked, killed, thread_choices, last_picked, turns_in_row, lowest_priority, preemption_points,
-                          address_spaces, live_threads, thread_ordinals, probe_needed, changes] = part;
+                          real_pids, main, is_stopping, fatal_signal, processes, futex_queue, seen_wait, threads,
+                          by_tid, run_queue, running, parked, killed, thread_choices, last_picked, turns_in_row,
+                          lowest_priority, preemption_points, address_spaces, live_threads, thread_ordinals,
+                          probe_needed, changes] = part;
   for (const auto& process : processes) {
     if (!numbers.threads.contains(process->pid)) continue;
     process->pid = numbers.threads.at(process->pid);

@@ -73,7 +73,8 @@ void SavedNode::CheckOwnState(Attempt& attempt) const {
     attempt.Decline("pauses or coverage on its lines");
   // A new sandbox is that of a first start, whose mount points may be in another order.
   if (node_.incarnation > 0) attempt.Decline("restarted");
-  if (!node_.killed.empty() || !node_.main->alive) attempt.Decline("a process that is exiting");
+  if (!node_.killed.empty() || !node_.main->alive || node_.main->branch != 0)
+    attempt.Decline("a process that is exiting");
   for (const auto& thread : node_.threads) {
     if (thread->state == ThreadState::kDead) continue;
     if (thread->process->has_own_filter) attempt.Decline("its own seccomp filter or Landlock rules");

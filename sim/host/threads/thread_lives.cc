@@ -208,6 +208,21 @@ bool ReapSiblings(NodeState& node, const Thread& thread, int options) {
   return any;
 }
 
+// A server behind a shell ends as it would without one. The shell dies of SIGTERM at once, while the server shuts down.
+// And the shell turns the signal that killed the server into an exit status.
+static void OnDeathOfMain(NodeState& node, int status) {
+  constexpr int kShellsSignalBase = 128;
+  const auto successor = std::ranges::find_if(node.processes, [](const auto& process) { return process->alive; });
+  if (node.is_stopping && successor != node.processes.end()) {
+    node.main = successor->get();
+    return;
+  }
+  const bool passes_signal_on = node.spec->program.is_script() && node.fatal_signal != 0 &&
+                                WEXITSTATUS(status) == kShellsSignalBase + node.fatal_signal;
+  const bool by_signal = WIFSIGNALED(status) || passes_signal_on;
+  node.death = NodeDeath{.by_signal = by_signal, .code = by_signal ? node.fatal_signal : WEXITSTATUS(status)};
+}
+
 void OnDeath(NodeState& node, Thread& thread, int status) {
   Process& process = *thread.process;
   if (node.trace != nullptr) {
@@ -242,12 +257,9 @@ void OnDeath(NodeState& node, Thread& thread, int status) {
   }
   node.probe_needed = true;
   ReleaseVforkParent(node, process);
-  if (&process == node.main) {
-    NodeDeath death;
-    death.by_signal = WIFSIGNALED(leader_status);
-    death.code = death.by_signal ? WTERMSIG(leader_status) : WEXITSTATUS(leader_status);
-    node.death = death;
-  } else if (process.parent != nullptr && process.parent->alive) {
+  if (WIFSIGNALED(leader_status)) node.fatal_signal = WTERMSIG(leader_status);
+  if (&process == node.main) OnDeathOfMain(node, leader_status);
+  if (process.parent != nullptr && process.parent->alive) {
     const int signal = process.exit_signal;
     if (signal > 0 && signal <= kLastSignal) InterruptFor(node, *process.parent, signal, nullptr);
   }

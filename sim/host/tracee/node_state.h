@@ -359,6 +359,8 @@ struct NodeThreads {
   absl::flat_hash_map<pid_t, int> virtual_pids;  // by real id, and the other way; looked up only
   absl::flat_hash_map<int, pid_t> real_pids;
   Process* main = nullptr;
+  bool is_stopping = false;  // its processes have got SIGTERM
+  int fatal_signal = 0;      // the last one that killed a process
   std::vector<std::unique_ptr<Process>> processes;
   std::vector<FutexWait*> futex_queue;         // of held threads, in order of arrival
   std::optional<SeenWait> seen_wait;

@@ -76,8 +76,7 @@ bool MayVary(std::string_view name, const RunConfig& config, const std::vector<s
              const std::vector<OptionRange>& ranges) {
   const std::vector<std::string>& targets = config.nemesis.targets;
   const bool is_fixed = std::count(given.begin(), given.end(), "nemesis-schedule") > 0 || HasContainers(config.nodes) ||
-                        HasServices(config.nodes) ||
-                        (HasSeveralServices(config) && config.nemesis_schedule == kEpisodes) ||
+                        HasSeveralServices(config) ||
                         std::count(targets.begin(), targets.end(), kMinority) > 0 || !config.old_nodes.empty();
   if (name == "crash-at") return HasRealServers(config);  // these keep files
   if (name == "kv-load") return config.workload == "lin-kv";

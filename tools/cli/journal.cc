@@ -2,6 +2,7 @@
 #include <optional>
 
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
 #include "tools/cli/command.h"
 #include "tools/explain/connection_table.h"
 #include "tools/explain/journal_text.h"
@@ -53,6 +54,8 @@ ExitStatus Journal(CommandLine<JournalOptions>& line, const Console& console) {
   filter.json = options.json;
   if (const absl::StatusOr<RunRecord> record = ReadRecord(line.positional[0]); record.ok()) {
     filter.wording = WordingOf(record->config);
+  } else if (!Exists(path)) {
+    return Refuse(record.status(), console);
   }
   const ConnectionFilter connections{options.node, from, to, options.json};
   const absl::Status status = options.connections ? PrintConnections(path, connections, print)

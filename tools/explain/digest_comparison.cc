@@ -122,9 +122,10 @@ DigestComparison CompareDigests(const RunRecord& recorded, const std::string& re
     if (digests.changed.empty() && is_same_command) digests.changed = NewInputs(recorded, again);
     if (digests.changed.empty() && is_same_command && !comparison.digest_equal)
       digests.changed = ChangedListings(recorded, again);
-    const bool has_other_depth = recorded.project_depth > 0 && recorded.project_depth != ProjectDepthOf(again.config);
-    if (digests.changed.empty() && is_same_command && !comparison.digest_equal && has_other_depth)
-      digests.changed = {"the depth of the project's directory"};
+    // A program may print the path at which it was built, and Node.js looks at each directory above its own.
+    const bool has_moved = !recorded.project_checksum.empty() && recorded.project_checksum != ProjectChecksumOf(again.config);
+    if (digests.changed.empty() && is_same_command && !comparison.digest_equal && has_moved)
+      digests.changed = {"the path of the project's directory"};
     digests.text = Named(digests.changed);
   }
   if (!comparison.comparable) {

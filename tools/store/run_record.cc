@@ -6,6 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/spelling.h"
 #include "sim/history/edn_json.h"
 #include "sim/history/history_files.h"
 #include "sim/host/manifest.h"
@@ -101,7 +102,7 @@ Json ToJson(const RunRecord& record) {
                               {"manifest", std::move(manifest)}});
   if (!record.listings.empty()) json.Set("listings", Json::Object(record.listings.begin(), record.listings.end()));
   if (!record.other_inputs.empty()) json.Set("other-inputs", record.other_inputs);
-  if (record.project_depth > 0) json.Set("project-depth", record.project_depth);
+  if (!record.project_checksum.empty()) json.Set("project-checksum", record.project_checksum);
   if (!record.pauses.empty()) json.Set("pauses", ToJson(record.pauses));
   if (record.origin.has_value()) json.Set("origin", ToJson(*record.origin));
   return json;
@@ -156,23 +157,30 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
   }
   if (const Json* hash = MemberOfKind(json, "other-inputs", Json::Kind::kString))
     record.other_inputs = hash->AsString();
-  if (const Json* depth = json.Find("project-depth"); depth != nullptr && depth->is_int())
-    record.project_depth = depth->AsInt();
+  if (const Json* checksum = MemberOfKind(json, "project-checksum", Json::Kind::kString))
+    record.project_checksum = checksum->AsString();
   record.pauses = SavedPausesFromJson(json.Find("pauses"));
   record.origin = OriginFromJson(json.Find("origin"));
   return record;
 }
 
+static absl::Status NoRunError(const std::string& place, const absl::Status& unread) {
+  const std::string name = ShellWord(place);
+  if (!absl::IsNotFound(unread) && IsDirectory(place)) return absl::NotFoundError(Concat(unread.message(), "."));
+  if (Exists(place) && !IsDirectory(place))
+    return absl::NotFoundError(Concat(name, " is a file, not a stored run. If it is a seed file, run it first: gyre replay ", name));
+  if (Exists(place))
+    return absl::NotFoundError(Concat("There is no stored run in ", name, "; give the directory of one run, or one seed file."));
+  const std::filesystem::path path = place.substr(0, place.find_last_not_of('/') + 1);
+  const std::string parent = path.has_parent_path() ? path.parent_path().string() + "/" : "";
+  const Words nearest = NearestNames(path.filename().string(), ListDirectory(parent + ".").value_or(Words()));
+  return absl::NotFoundError(Concat(name, " does not exist", nearest.empty() ? "; give a stored run, a seed file or a pack" : "; the closest match is " + ShellWord(parent + nearest[0]), "."));
+}
+
 absl::StatusOr<RunRecord> ReadRecord(const std::string& directory, const std::string& project) {
   const std::string path = Concat(directory, "/", kRunRecordFile);
   const absl::StatusOr<std::string> text = ReadFile(path);
-  if (!text.ok() && directory.ends_with(".json") && Exists(directory)) {
-    return absl::NotFoundError(Concat(directory, " is a file, not a stored run. If it is a seed file, run it first: "
-                                      "gyre replay ", ShellWord(directory)));
-  }
-  if (!text.ok()) {
-    return absl::NotFoundError(Concat("There is no stored run in ", directory, ": ", text.status().message(), "."));
-  }
+  if (!text.ok()) return NoRunError(directory, text.status());
   const absl::StatusOr<Json> json = ParseJson(*text);
   if (!json.ok()) return NotARecord(path, ToStd(json.status().message()));
   absl::StatusOr<RunRecord> record = RecordFromJson(*json);

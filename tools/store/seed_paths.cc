@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -14,6 +15,8 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/project.h"
+#include "sim/nodes/program_words.h"
+#include "tools/base/test_file.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/provenance.h"
@@ -28,7 +31,8 @@ namespace fs = std::filesystem;
 // In an argument or an environment variable: the directory of the seed file, and the caller's home directory.
 constexpr std::string_view kHere = "{here}/";
 constexpr std::string_view kHome = "{home}";
-// In front of an installed program: the directory of the caller's PATH that has it.
+// In front of an installed program: the directory of the caller's PATH that has it. As an element of PATH, the two
+// stand for that directory alone.
 constexpr std::string_view kOnPath = "{path}/";
 // A node inherits it from the caller (docs/concepts/how-it-works.md), and another machine's value would not work. The
 // first release also omitted PATH.
@@ -45,6 +49,31 @@ std::string Absolute(const std::string& path, const fs::path& directory) {
   if (path.empty() || path[0] == '/') return path;
   const fs::path whole = (directory / path).lexically_normal();
   return whole.has_filename() ? whole : whole.parent_path();
+}
+
+// The directory that the record's paths are relative to. If none of its files are there, the seed file has been moved
+// up or down, or into a directory outside the project.
+fs::path AnchorOf(const std::string& seed_file, RunRecord record) {
+  std::vector<std::string*> files = PathsOf(&record);
+  for (Program* program : ProgramsOf(record.config)) files.push_back(&program->bin);
+  std::string test_file = Concat(record.config.found_by.directory, "/", kTestFile);
+  if (!record.config.found_by.test.empty()) files.push_back(&test_file);
+  const auto count_at = [&](const fs::path& anchor) {
+    return std::ranges::count_if(files, [&](const std::string* file) {
+      std::error_code ignored;
+      return !file->starts_with('/') && fs::is_regular_file(Absolute(*file, anchor), ignored);
+    });
+  };
+  const fs::path own = DirectoryOf(seed_file);
+  if (count_at(own) > 0) return own;
+  std::vector<fs::path> anchors = {own};
+  const std::string root = Project::Around(own).root();
+  const std::string current = RealPathOf(".");
+  for (fs::path above = own; above.has_relative_path() && (root == own || above != root);)
+    anchors.push_back(above = above.parent_path());
+  for (const fs::path& top : {own, fs::path(current)})
+    anchors.insert(anchors.end(), {top / "seeds", top / "seeds/seeds", top / "seeds/seeds/seeds", top});
+  return std::ranges::max(anchors, {}, count_at);
 }
 
 // Edits each element of values such as "/a/bin:/usr/bin".
@@ -134,10 +163,16 @@ void MakePathsRelative(const std::string& seed_file, RunRecord* record) {
   for (std::string* text : TypedTextsOf(&record->config)) *text = shorten.ToReal(*text);
   for (Program* program : ProgramsOf(record->config)) {
     *program = relocation.WithRealArguments(*program);
-    const std::string name = fs::path(program->bin).filename();
-    const bool is_installed =
-        !program->bin.starts_with("/usr/") && !project.Contains(program->bin) && FindOnPath(name) == program->bin;
-    program->bin = is_installed ? Concat(kOnPath, name) : relative(program->bin);
+    std::map<std::string, std::string> installed;  // by directory
+    for (const std::string& word : program->is_script() ? WordsOfProgram(*program) : Words{program->bin}) {
+      const std::string name = fs::path(word).filename();
+      const fs::path found = FindOnPath(name);
+      const bool is_that = found.is_absolute() && (word == name || word == found);
+      if (is_that && !IsAtOrBelow(found.string(), "/usr") && found != kBash && !project.Contains(found.string()))
+        installed.emplace(found.parent_path(), Concat(kOnPath, name));
+    }
+    const bool is_installed = !program->is_script() && !installed.empty();
+    program->bin = is_installed ? installed.begin()->second : relative(program->bin);
     program->interpreter.clear();
     for (std::string& arg : program->args) {
       if (arg.starts_with('/') && !project.IsSystem(arg) && Exists(arg)) arg = Concat(kHere, relative(arg));
@@ -145,6 +180,7 @@ void MakePathsRelative(const std::string& seed_file, RunRecord* record) {
     }
     std::erase_if(program->env, [](const auto& variable) { return variable.first == kLibraryPath; });
     EditPathLists(&program->env, [&](const std::string& path) {
+      if (program->is_script() && installed.contains(path)) return installed[path];
       if (path != home && project.Contains(path)) return Concat(kHere, relative(path));
       return CanBeProject(home) && IsAtOrBelow(path, home) ? Concat(kHome, path.substr(home.size())) : path;
     });
@@ -155,8 +191,9 @@ void MakePathsRelative(const std::string& seed_file, RunRecord* record) {
 }
 
 void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
-  const fs::path directory = DirectoryOf(seed_file);
-  const auto expand = [&](const std::string& word) {
+  const fs::path directory = AnchorOf(seed_file, *record);
+  const auto expand = [&](const std::string& word) -> std::string {
+    if (word.starts_with(kOnPath)) return fs::path(FindOnPath(word.substr(kOnPath.size()))).parent_path();
     if (word.starts_with(kHome)) return CallersVariable("HOME") + word.substr(kHome.size());
     return word.starts_with(kHere) ? Absolute(word.substr(kHere.size()), directory) : word;
   };

@@ -12,6 +12,7 @@
 #include "tools/base/progress.h"
 #include "tools/explain/describe.h"
 #include "tools/run/cores.h"
+#include "tools/store/seed_directory.h"
 #include "tools/store/store.h"
 #include "tools/workflow/saved_test.h"
 
@@ -21,9 +22,8 @@ namespace {
 // Whether a seed file of the same test has the failure, and records no fix.
 bool IsSavedBeside(const std::string& path, const FoundBy& test, const RunSummary& run) {
   const std::string directory = std::filesystem::path(RealPathOf(path)).parent_path();
-  return std::ranges::any_of(ListDirectory(directory).value_or(Words()), [&](const std::string& name) {
-    if (!name.ends_with(".json")) return false;
-    const absl::StatusOr<SeedFile> seed = ReadSeedFile(Concat(directory, "/", name));
+  return std::ranges::any_of(SeedFilesIn(directory).value_or(Words()), [&](const std::string& other) {
+    const absl::StatusOr<SeedFile> seed = ReadSeedFile(other);
     if (!seed.ok() || !seed->failure.has_value() || seed->failure->fixed.has_value()) return false;
     const FoundBy& by = seed->record.config.found_by;
     return by.test == test.test && (!by.test.empty() || by.words == test.words) &&

@@ -67,7 +67,8 @@ class TestShell {
     }
     for (const Program* program : ProgramsOf(saved)) {
       for (const auto& [name, value] : program->env) {
-        if (std::ranges::count(spec->ValuesOf("env"), name) > 0) Set(name, value);
+        // PATH decides which version of a program runs.
+        if (name != "PATH" && std::ranges::count(spec->ValuesOf("env"), name) > 0) Set(name, value);
       }
     }
     return ResolvedTest::Of(*spec);

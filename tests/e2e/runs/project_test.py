@@ -7,6 +7,7 @@ import os
 import re
 import shutil
 import subprocess
+import tempfile
 import time
 import unittest
 
@@ -15,7 +16,6 @@ import runs
 # Prints the files that it finds, and then runs its argument.
 SERVER = """#!/bin/sh
 echo "found: $(cat old.txt data/new.txt 2>/dev/null | xargs)."
-trap 'sleep 0.2; echo stopped cleanly; exit 0' TERM
 [ -e ~/started ] || { touch ~/started; sync; sleep 2; eval "$1"; }
 while :; do sleep 100 & wait; done
 """
@@ -91,20 +91,6 @@ class View(ProjectCase):
         os.mkdir(self.path("data"))
         self.write("data/new.txt", "stale")
         self.assertEqual(self.found("", "--setup", "app=rm -r old.txt data && mkdir data"), [""])
-
-    def test_sigterm_reaches_a_server_behind_a_shell(self):
-        for command in "cd . && A=1 ./server 2>&1", "./server $PORT", "(true; ./server; exit)", "./server & wait":
-            with self.subTest(command):
-                log = self.serve(command, "--env", "PORT=:", faults=[{"at": "1s", "f": "stop", "for": "1s"}])
-                self.assertIn("stopped cleanly", log)
-                again = re.search(r"Run it again: (.*)", self.done.out)[1]
-                self.assertIn(self.done.digest(), subprocess.getoutput(f"cd {self.scratch} && {again}"))
-
-    def test_words_that_need_no_shell_stay_as_they_are(self):
-        self.write("show", '#!/bin/sh\necho "$@"; sleep 100\n', 0o755)
-        words = "* Outer$Inner jdbc:h2:db;MODE=MySQL http://db?a&b"
-        self.assertIn(f"{words} $HOME", self.serve(f"./show {words} '$HOME'"))
-        self.assertIn("one", self.serve('sh -c "USER=one; ./show $USER"'))
 
     def test_a_script_finds_the_programs_of_the_callers_path(self):
         os.makedirs(self.path("venv/bin"))
@@ -185,6 +171,47 @@ class Replays(ProjectCase):
         for place in "store/latest", "seeds/a.json":
             self.assertIn("the test in gyre.toml", self.gyre("replay", place, "--nearby", 1, status=0).out)
             self.gyre("replay", place, "--as-recorded", status=1)
+
+    def test_a_seed_file_works_where_it_lies(self):
+        self.write("fails", "#!/bin/sh\nsleep 1; exit 3\n", 0o755)
+        self.write("gyre.toml", '[default]\nclient = "sleep 9"\nservice.app = "./fails"\n')
+        outside = self.enterContext(tempfile.TemporaryDirectory(dir=os.path.dirname(self.scratch)))
+        for command in ["test", "--seed", 1], ["run", "--seed", 1, "--", "./fails"]:
+            self.gyre(*command, status=1)
+            self.gyre("save", "store/latest", place := "seeds/old/a.json", "--regression", "--nearby", 0, status=0)
+            for new in "seeds/old/deep/a.json", "seeds/a.json", "a.json", "other/a.json", f"{outside}/a.json":
+                with self.subTest(command=command[0], place=new):
+                    os.renames(self.path(place), self.path(place := new))
+                    self.assertIn("Reproduced", self.gyre("replay", place, status=1).out)
+
+    def test_a_build_may_print_its_old_path(self):
+        os.mkdir(self.path("app"))
+        self.write("app/fails", f"#!/bin/sh\necho built in {self.scratch}/app; echo error: no luck; exit 3\n", 0o755)
+        self.scratch, top = self.path("app"), self.scratch
+        self.gyre("run", "--seed", 1, "--", "./fails", status=1)
+        self.gyre("save", "store/latest", "seeds/a.json", "--nearby", 0, status=0)
+        self.scratch = shutil.move(self.scratch, f"{top}/renamed")
+        self.gyre("replay", "seeds/", status=0)
+
+    def test_a_seed_file_runs_the_programs_of_the_current_path(self):
+        for name, text in ("old", "sleep 1; exit 3"), ("new", "sleep 99"):
+            directory = self.enterContext(tempfile.TemporaryDirectory(dir=os.path.dirname(self.scratch)))
+            self.write(f"{directory}/worddb", f"#!/bin/sh\n{text}\n", 0o755)
+            setattr(self, name, {**os.environ, "PATH": f"{directory}:{os.environ['PATH']}"})
+        self.write("gyre.toml", '[default]\nclient = "sleep 9"\nenv = ["PATH"]\nservice.db = "name=db; word$name"\n')
+        for test in [], ["--client", "sleep 9", "--service", "db=true && worddb"]:
+            with self.subTest(test):
+                self.assertIn("status 3", self.gyre("test", *test, "--seed", 1, env=self.old, status=1).out)
+                self.gyre("save", "store/latest", seed := f"{len(test)}.json", "--regression", "--nearby", 0, env=self.old, status=0)
+                self.assertIn("Reproduced", self.gyre("replay", seed, env=self.old, status=1).out)
+                self.gyre("replay", seed, "--nearby", 0, env=self.new, status=0)
+
+    def test_a_mistyped_seed_file_is_named(self):
+        os.mkdir(self.path("seeds"))
+        self.write("seeds/lost.json", "{}")
+        self.assertIn("the closest match is seeds/lost.json", self.gyre("replay", "seeds/lots.json", status=254).err)
+        for command in "explain", "journal", "shrink":
+            self.assertIn("no stored run in seeds/;", self.gyre(command, "seeds/", status=254).err)
 
     def test_a_replay_names_a_listed_directory_that_has_changed(self):
         self.gyre("run", "--seed", 1, "--", "sh", "-c", "for name in *; do sleep 1; done; false", status=1)

@@ -279,7 +279,6 @@ std::optional<Anomaly> TrialCheck::BackgroundRace(size_t runs) {
   if (differences.empty() || !CompareSteps(slow, fast, SIZE_MAX).empty()) return std::nullopt;
   Anomaly anomaly = Report("serial-runs-differ", slow, {OrderOf(fast, std::move(differences))});
   anomaly.witness.Set("slowed", uint64_t{runs});
-  anomaly.subject.clear();  // as in saved failures of earlier releases
   return anomaly;
 }
 

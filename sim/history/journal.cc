@@ -1,5 +1,11 @@
-// The file's grammar and a worked example are in docs/reference/file-formats.md. Writer and reader share one table of
-// which fields a record of each kind has, so that they cannot disagree.
+//   file    := "gyre-jnl" version:fixed32 (size:varint checksum:fixed32 payload)*
+//   payload := kind:byte time:varint role:byte? node:varint? (peer:varint sender:varint count:varint)? text
+//
+// A fixed32 is little-endian, and a varint has seven bits per byte, least significant first. `checksum` is the low half
+// of the payload's XXH3-64. `time` is zigzag-encoded nanoseconds since the previous record. `sender` and `count` are
+// the halves of a message id. Writer and reader share one table of the fields that each kind has.
+//
+// The digest is XXH3-128 over all payloads, each preceded by its 8-byte length, without the facts of findings.
 #include "sim/history/journal.h"
 
 #include <fcntl.h>
@@ -14,6 +20,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/json.h"
 
 namespace gyre {
 namespace {
@@ -25,7 +32,7 @@ constexpr size_t kBufferSize = 64 << 10;
 constexpr size_t kChecksumSize = 4;
 // A node's line is at most 16 MiB, other texts are short: a larger record is damage, not data.
 constexpr uint64_t kMaxPayload = 1 << 30;
-// One stands between a finding's text and the words of earlier releases, two between its text and its facts.
+// Two stand between a finding's text and its facts. Earlier releases wrote one, and then a sentence.
 constexpr char kMark = '\0';
 
 // What a record of each kind has beside time and text; in the order of RecordKind.
@@ -130,8 +137,8 @@ void EncodePayload(const JournalRecord& record, Instant previous, std::string& o
   out.append(record.text);
 }
 
-// False for what Append does not write. The text points into `payload`.
-bool DecodePayload(std::string_view payload, Instant previous, JournalRecord* record) {
+// False for what Append does not write. The record points into `payload` and `converted`.
+bool DecodePayload(std::string_view payload, Instant previous, std::string* converted, JournalRecord* record) {
   *record = JournalRecord();
   if (payload.empty() || static_cast<unsigned char>(payload[0]) >= std::size(kLayouts)) return false;
   record->kind = static_cast<RecordKind>(payload[0]);
@@ -164,8 +171,8 @@ bool DecodePayload(std::string_view payload, Instant previous, JournalRecord* re
     const std::string_view rest = payload.substr(std::min(end + 1, payload.size()));
     if (rest.starts_with(kMark)) {
       record->facts = rest.substr(1);
-    } else {
-      record->words = rest;
+    } else if (!rest.empty()) {
+      record->facts = *converted = Json::ObjectOf({{"what", "text"}, {"text", rest}}).Dump();
     }
     payload = payload.substr(0, end);
   }
@@ -216,7 +223,6 @@ void JournalWriter::Append(const JournalRecord& record) {
   state.previous = record.time;
   ++state.count;
   state.digest.Add(state.payload);
-  CHECK(record.words.empty());
   if (!record.facts.empty() && record.kind != RecordKind::kPacket) {
     CHECK(record.kind == RecordKind::kFinding && record.text.find(kMark) == std::string_view::npos);
     state.payload.append(2, kMark);
@@ -248,6 +254,7 @@ struct JournalReader::State {
   size_t end = 0;
   uint64_t offset = 0;    // in the file, of buffer[begin]
   uint64_t file_size = 0;
+  std::string converted;  // the facts of the last record, if it had a sentence
   Instant previous;
 
   ~State() {
@@ -346,7 +353,7 @@ absl::StatusOr<bool> JournalReader::Next(JournalRecord* record) {
 
   const uint32_t checksum = Fixed32(bytes.substr(frame - kChecksumSize));
   const std::string_view payload = bytes.substr(frame, size);
-  if (Checksum(payload) != checksum || !DecodePayload(payload, state.previous, record)) {
+  if (Checksum(payload) != checksum || !DecodePayload(payload, state.previous, &state.converted, record)) {
     return state.Damaged("a damaged record");
   }
   state.previous = record->time;

@@ -1,5 +1,5 @@
 // The journal: every network event, fault and node event of a run, in order. Streamed to disk while the run
-// goes on, digested on the way, readable in pieces. docs/reference/file-formats.md has the file's grammar.
+// goes on, digested on the way, readable in pieces. journal.cc has the file's grammar.
 #pragma once
 
 #include <cstdint>
@@ -48,10 +48,9 @@ struct JournalRecord {
   NodeId peer;
   MessageId message;
   std::string_view text;
-  // A kFinding has `facts`, a JSON object, or `words`, the sentence that earlier releases wrote. Digests omit both.
+  // A kFinding has `facts`, a JSON object, which digests omit.
   // For the listener of a running simulation, `facts` of a kPacket has all of its bytes. They are not written.
   std::string_view facts;
-  std::string_view words;
 };
 std::string_view ToString(JournalRecord::Kind kind);
 
@@ -66,7 +65,6 @@ class JournalWriter {
   JournalWriter(const JournalWriter&) = delete;
   JournalWriter& operator=(const JournalWriter&) = delete;
 
-  // REQUIRES: no words.
   void Append(const JournalRecord& record);
   // Has each later record passed to `listener` as well.
   void Listen(std::function<void(const JournalRecord&)> listener);

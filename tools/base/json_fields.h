@@ -13,13 +13,15 @@
 #include <string>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 #include "sim/base/json.h"
 #include "sim/base/time.h"
 
 namespace gyre {
 
-// Times are nanoseconds. `value` is a copy, because one list of fields serves both directions.
+// Times are nanoseconds, and a container of (name, value) is an object. `value` is a copy, because one list of fields
+// serves both directions.
 template <typename T>
 Json EncodeFields(T value) {
   if constexpr (requires { value.ns(); }) {
@@ -32,6 +34,10 @@ Json EncodeFields(T value) {
     return value;
   } else if constexpr (requires { value.has_value(); }) {
     return value.has_value() ? EncodeFields(*std::move(value)) : Json();
+  } else if constexpr (requires { value.begin()->first.c_str(); }) {
+    Json::Object all;
+    for (auto& [name, each] : value) all.emplace_back(name, EncodeFields(std::move(each)));
+    return all;
   } else if constexpr (requires { value.size(); }) {
     Json::Array all;
     for (auto& each : value) all.push_back(EncodeFields(std::move(each)));
@@ -42,6 +48,17 @@ Json EncodeFields(T value) {
                [&](const char* name, auto& field) { fields.emplace_back(name, EncodeFields(std::move(field))); });
     return fields;
   }
+}
+
+// Omits the fields that have their default value, unless they are `kept`.
+template <typename T>
+Json EncodeChangedFields(const T& value, const std::vector<std::string_view>& kept) {
+  static const Json* const defaults = new Json(EncodeFields(T()));
+  Json json = EncodeFields(value);
+  std::erase_if(json.AsObject(), [&](const Json::Member& field) {
+    return field.second == *defaults->Find(field.first) && std::ranges::count(kept, field.first) == 0;
+  });
+  return json;
 }
 
 template <typename T>
@@ -76,6 +93,11 @@ bool DecodeFields(const Json& json, T* value, std::string* wrong) {
     return found != std::end(names);
   } else if constexpr (requires { value->has_value(); }) {
     return json.is_null() || DecodeFields(json, &value->emplace(), wrong);
+  } else if constexpr (requires { value->begin()->first.c_str(); }) {
+    const auto decode = [&](const Json::Member& each) {
+      return DecodeFields(each.second, &value->insert(value->end(), {each.first, {}})->second, wrong);
+    };
+    return json.is_object() && std::ranges::all_of(json.AsObject(), decode);
   } else if constexpr (requires { value->size(); }) {
     const auto decode = [&](const Json& each) { return DecodeFields(each, &value->emplace_back(), wrong); };
     return json.is_array() && std::ranges::all_of(json.AsArray(), decode);

@@ -134,7 +134,7 @@ absl::Status PrintJournal(const std::string& path, const JournalFilter& filter,
     const absl::StatusOr<bool> more = source->Next(&record);
     if (!more.ok()) return more.status();
     if (!*more) return filter.node.empty() ? absl::OkStatus() : CheckName(source->roster(), filter.node);
-    if (!filter.facts) record.facts = record.words = {};
+    if (!filter.facts) record.facts = {};
     if (!chooser.Wants(record)) continue;
     print(filter.json ? RecordToJson(*source, record, filter.wording).Dump()
                       : RecordLine(*source, record, filter.wording));
@@ -166,7 +166,7 @@ absl::StatusOr<std::optional<JournalDifference>> FirstDifference(const std::stri
     const absl::StatusOr<bool> more_b = b->Next(&y);
     if (!more_b.ok()) return more_b.status();
     if (!*more_a && !*more_b) return std::nullopt;
-    if (x.text == y.text) x.facts = y.facts = x.words = y.words = {};  // digests do not cover them
+    if (x.text == y.text) x.facts = y.facts = {};  // digests do not cover them
     std::string line_a = *more_a ? RecordLine(*a, x) : "(end)";
     std::string line_b = *more_b ? RecordLine(*b, y) : "(end)";
     if (line_a != line_b || x.text != y.text) return JournalDifference{record, std::move(line_a), std::move(line_b)};

@@ -27,6 +27,7 @@
 #include "tools/search/changes.h"
 #include "tools/search/pauses.h"
 #include "tools/search/shrinker.h"
+#include "tools/store/migrate.h"
 #include "tools/trace/stacks_file.h"
 
 namespace gyre {
@@ -36,6 +37,8 @@ constexpr size_t kMostStories = 20;
 // In a run from which `gyre shrink` could remove no more operations or faults. Each line is one of its tested_kinds.
 constexpr char kShrunkFile[] = "/shrunk";
 constexpr char kStoryFile[] = "/story.json";
+// That file is a cache. Raise this with each change of story_json.cc that the page relies on.
+constexpr int kStoryVersion = 1;
 
 std::string TextIn(const Json& json, std::string_view member) {
   const Json* value = json.Find(member);
@@ -53,15 +56,15 @@ Anomaly AnomalyIn(const Json& json) {
   return {TextIn(json, "kind"), witness == nullptr ? Json() : *witness};
 }
 
-RunFinding FindingIn(const Json& json) {
+RunFinding FindingIn(Json json) {
+  MigrateFinding(&json);
   const Json* time = json.Find("time");
   const Json* invalidates = json.Find("invalidates");
-  const Json* facts = json.Find("facts");  // earlier releases wrote none
   RunFinding finding;
   finding.time = Instant(time != nullptr && time->is_int() ? time->AsInt() : 0);
   finding.node = TextIn(json, "node");
   finding.kind = TextIn(json, "kind");
-  finding.facts = facts != nullptr ? *facts : Said(TextIn(json, "text"));
+  if (const Json* facts = json.Find("facts")) finding.facts = *facts;
   finding.invalidates = invalidates == nullptr || !invalidates->is_bool() || invalidates->AsBool();
   return finding;
 }
@@ -97,7 +100,7 @@ void PutCauseFirst(const Cause& cause, ToldRun* told) {
   AddCause(cause, *told->evidence, stories.data());
 }
 
-// Passing runs and the runs of earlier releases have no requests file.
+// The requests file is optional.
 absl::StatusOr<CallGraph> ReadCallGraph(const std::string& directory, const Trace* trace) {
   const std::string path = Concat(directory, "/", kRequestsFile);
   if (trace == nullptr || !Exists(path)) return CallGraph();
@@ -271,16 +274,19 @@ absl::StatusOr<std::string> StoriesOf(const std::string& directory, const Trace*
   if (stored.ok()) return stored;
   const absl::StatusOr<std::unique_ptr<ToldRun>> told = TellRun(directory, trace, history);
   if (!told.ok()) return told.status();
-  return ToJson((*told)->stories, *(*told)->evidence, directory).Dump();
+  Json stories = ToJson((*told)->stories, *(*told)->evidence, directory);
+  stories.Set("version", kStoryVersion);
+  return stories.Dump();
 }
 
 absl::StatusOr<std::string> StoredStoriesOf(const std::string& directory) {
   const absl::StatusOr<std::string> text = ReadFile(Concat(directory, kStoryFile));
   if (!text.ok()) return text.status();
-  absl::StatusOr<Json> stories = ParseJson(*text);
-  if (!stories.ok() || !stories->is_object()) return absl::DataLossError("story.json is damaged");
-  SetDirectory(directory, &*stories);  // a run gets its name when it is whole, and may be copied
-  return stories->Dump();
+  Json stories = ParseJson(*text).value_or(Json());
+  const Json* version = stories.Find("version");
+  if (version == nullptr || *version != kStoryVersion) return absl::NotFoundError("story.json is out of date");
+  SetDirectory(directory, &stories);  // a run gets its name when it is whole, and may be copied
+  return stories.Dump();
 }
 
 absl::Status WriteStories(const std::string& directory) {

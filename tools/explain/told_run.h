@@ -32,7 +32,7 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
 // if it has one. `trace` and `history` as above.
 absl::StatusOr<std::string> StoriesOf(const std::string& directory, const Trace* trace = nullptr,
                                       const History* history = nullptr);
-// The same only from that file. NotFound: there is none.
+// The same only from that file. NotFound: it is missing, damaged or of another version.
 absl::StatusOr<std::string> StoredStoriesOf(const std::string& directory);
 // Writes that file: for runs whose stories take so long that a page should not wait for them.
 absl::Status WriteStories(const std::string& directory);

@@ -28,17 +28,13 @@ void Compare(std::string_view name, const Json& there, const Json& here, std::ve
   differences->push_back(Concat(name, " is ", Told(there), " in the file but ", Told(here), " now"));
 }
 
-// The first release had fewer options: later ones always write this one down.
-bool IsOfFirstRelease(const Json& config) { return config.Find("cpus") == nullptr; }
-
-// What a sweep with such a config has where its command line names no option.
-Json DefaultsFor(const Json& config) {
-  const absl::StatusOr<RunConfig> run = ConfigFromJson(config);
-  const bool is_first = !run.ok() || IsOfFirstRelease(config);
-  Json defaults = ConfigToJson(is_first ? RunConfig() : DefaultsOf(*run));
-  if (is_first) defaults.Set("nemesis-interval", "10");
-  // The releases without --start-crash had a fixed wait.
-  if (config.Find("start-crash") == nullptr) defaults.Set("converge-within", "10");
+// The options of a sweep whose command line names none.
+Json DefaultsFor(const Json& claim) {
+  const absl::StatusOr<RunConfig> run = ConfigFromJson(MemberOf(claim, "config"));
+  Json defaults = ConfigToJson(run.ok() ? DefaultsOf(*run) : RunConfig());
+  if (const Json& own = MemberOf(claim, "defaults"); own.is_object()) {
+    for (const auto& [name, value] : own.AsObject()) defaults.Set(name, value);
+  }
   return defaults;
 }
 
@@ -48,8 +44,6 @@ std::map<std::string, std::string> VariablesOf(const Json& config) {
   std::map<std::string, std::string> variables(usual.begin(), usual.end());
   for (const std::string& text : TextsOf(MemberOf(config, "env"))) {
     const std::string name = text.substr(0, text.find('='));
-    // In the first release it was the caller's.
-    if (name == "PATH" && IsOfFirstRelease(config)) continue;
     variables[name] = text.substr(std::min(name.size() + 1, text.size()));
   }
   return variables;
@@ -64,9 +58,10 @@ Json WithoutEnvironments(Json programs) {
   return programs;
 }
 
-void CompareConfigs(const Json& there, const Json& here, std::vector<std::string>* differences) {
-  const Json defaults_there = DefaultsFor(there);
-  const Json defaults_here = DefaultsFor(here);
+void CompareConfigs(const Json& claim_there, const Json& claim_here, std::vector<std::string>* differences) {
+  const Json &there = MemberOf(claim_there, "config"), &here = MemberOf(claim_here, "config");
+  const Json defaults_there = DefaultsFor(claim_there);
+  const Json defaults_here = DefaultsFor(claim_here);
   for (const auto& [name, usual_here] : defaults_here.AsObject()) {
     const Json& usual_there = MemberOf(defaults_there, name);
     const Json& was = there.Find(name) == nullptr ? usual_there : MemberOf(there, name);
@@ -81,7 +76,7 @@ void CompareConfigs(const Json& there, const Json& here, std::vector<std::string
     Compare(name, is_callers ? WithoutEnvironments(was) : was, is_callers ? WithoutEnvironments(is) : is, differences);
   }
   Compare("client", MemberOf(MemberOf(there, "test"), "typed"), MemberOf(MemberOf(here, "test"), "typed"), differences);
-  // Earlier releases did not record these.
+  // The remaining fields are optional.
   if (there.Find("stack") != nullptr) {
     const Texts was = TextsOf(MemberOf(MemberOf(there, "stack"), "variables"));
     for (const std::string& variable : TextsOf(MemberOf(MemberOf(here, "stack"), "variables"))) {
@@ -95,28 +90,19 @@ void CompareConfigs(const Json& there, const Json& here, std::vector<std::string
     Compare("client", MemberOf(MemberOf(there, "client-place"), "typed"),
             MemberOf(MemberOf(here, "client-place"), "typed"), differences);
   }
-  // Follows from the program, and the first release did not write it down.
   const Json& was = MemberOf(there, "interpreter");
   const Json& is = MemberOf(here, "interpreter");
   if (!was.is_null() && !is.is_null()) Compare("interpreter", was, is, differences);
-}
-
-// What a sweep without --fixed draws was added after the first release, and is left out of a claim with --fixed of the
-// second.
-bool IsFixed(const Json& claim) {
-  const Json& fixed = MemberOf(claim, "fixed");
-  return fixed.is_null() ? !IsOfFirstRelease(MemberOf(claim, "config")) : fixed == Json(true);
 }
 
 }  // namespace
 
 std::vector<std::string> DifferencesOf(const Json& there, const Json& here) {
   std::vector<std::string> differences;
-  CompareConfigs(MemberOf(there, "config"), MemberOf(here, "config"), &differences);
-  Compare("vary", MemberOf(there, "vary"), MemberOf(here, "vary"), &differences);
-  Compare("swarm", MemberOf(there, "swarm"), MemberOf(here, "swarm"), &differences);
-  Compare("against", MemberOf(there, "against"), MemberOf(here, "against"), &differences);
-  Compare("fixed", IsFixed(there), IsFixed(here), &differences);
+  CompareConfigs(there, here, &differences);
+  for (const char* name : {"vary", "swarm", "against", "fixed"}) {
+    Compare(name, MemberOf(there, name), MemberOf(here, name), &differences);
+  }
   return differences;
 }
 

@@ -64,13 +64,6 @@ void AddAdapters(const RunConfig& config, const Environment& usual, PrintedComma
 
 void AddClients(const RunConfig& config, PrintedCommand* command) {
   for (const std::string& typed : config.provenance.clients) command->Add({"--client", typed});
-  if (!config.provenance.clients.empty()) return;
-  // Earlier releases did not record what was typed.
-  for (const auto& [client, program] : OwnPrograms(config, &NodeTraits::is_client)) {
-    if (FindNode(config.nodes, client)->traits.defines_operations) continue;
-    const Environment& usual = config.provenance.compose.empty() ? config.program.env : program.env;
-    command->Add({"--client", ShowNodeCommand({client}, program, usual)});
-  }
 }
 
 // n0, n1 and so on, as --node-count names them.

@@ -323,7 +323,7 @@ struct RunConfig {
     uint64_t seed = 0;
   };
   RunnerStart runner_start;
-  std::optional<MachineChoice> machine;  // of `gyre run`; a run that an earlier release stored has the plain machine
+  std::optional<MachineChoice> machine;  // of `gyre run`; nullopt: the plain machine
 
   uint64_t max_messages = Option(&max_messages, SimulationConfig::kDefaultMaxMessages,
                                  {.name = "max-messages",

@@ -34,7 +34,7 @@ absl::Status ReadMembers(const Json& json, const std::vector<OptionEntry>& entri
       return WrongConfig(Concat("has '", EscapeForTerminal(name), "', which this version of gyre does not support"));
     }
   }
-  // A missing option keeps its default, so a new option does not make old records unreadable.
+  // A missing option keeps its default.
   for (const OptionEntry& entry : entries) {
     const std::string_view name = entry.spec.name;
     const Json* value = json.Find(name);

@@ -27,8 +27,6 @@ struct Failure {
   std::string place = {};     // of a violated invariant, "seats.py:30"; or the function of a crash
   std::string message = {};   // secrets are masked first, and then values that vary between runs
   std::string checksum = {};  // replaces a message that may quote a private value
-  // The `checksum` that earlier releases gave the message, if they masked less of it.
-  std::string old_checksum = {};
   // The witness. A changed program passes only if these run again.
   std::vector<WitnessStep> witness = {};
   std::string listed_test = {};  // as TestFailure::listed
@@ -38,12 +36,10 @@ struct Failure {
   // Of a violation in check_events: the shapes of events that a changed program must still have (run_events.h).
   std::vector<std::string> events = {};
   std::vector<std::string> labels = {};  // of such a violation: the required labels that its run had
-  // Earlier releases stored only the site, and some took it from a crashed node's last line.
-  std::optional<std::string> stored_site = {};
-  std::string site_by_last_line = {};
-  // The anomaly that followed a node's problem. Earlier releases named such a run by that anomaly.
-  std::string symptom = {};
-  bool may_be_symptom = false;  // one of those releases recorded this failure; not in JSON
+  std::string symptom = {};              // the anomaly that followed a node's problem
+  // Only tools/store/migrate.cc sets these. Compare then looks at the anomaly and the test alone:
+  bool is_approximate = false;    // always
+  bool is_partly_masked = false;  // if the other message quotes a secret
 };
 
 enum class FailureMatch : uint8_t {

@@ -20,20 +20,16 @@ constexpr size_t kSiteColumns = 200;
 // A missing text is empty.
 class ProblemTexts {
  public:
-  using Edit = std::function<void(std::string*)>;
-  ProblemTexts(const Json* facts, const Edit* edit) : facts_(facts), edit_(edit) {}
+  explicit ProblemTexts(const Json* facts) : facts_(facts) {}
 
   std::string operator[](std::string_view name) const {
     const Json* fact = facts_ == nullptr ? nullptr : facts_->Find(name);
-    std::string text = fact != nullptr && fact->is_string() ? fact->AsString() : "";
-    if (*edit_) (*edit_)(&text);
-    return text;
+    return fact != nullptr && fact->is_string() ? fact->AsString() : "";
   }
-  ProblemTexts Part(std::string_view name) const { return {facts_->Find(name), edit_}; }
+  ProblemTexts Part(std::string_view name) const { return ProblemTexts(facts_->Find(name)); }
 
  private:
   const Json* facts_;
-  const Edit* edit_;
 };
 
 // Numbers are pids, lines of a trace or addresses, and differ between two crashes at one place.
@@ -108,12 +104,9 @@ Failure FailureOfFinding(const RunFinding& finding, const ProblemTexts& facts) {
     AddFailedTest(facts.Part("failure"), &failure);
     return failure;
   }
-  const std::string log = facts["stderr"];
   const std::string assertion = facts["assertion"];
   failure.source = facts["how"];
-  failure.message = MessageOfCrash(failure.source, assertion.empty() ? ErrorLineOf(log) : assertion);
-  const std::string last = MessageOfCrash(failure.source, LastLineOf(log));
-  if (last != failure.message) failure.site_by_last_line = Concat(failure.source, ": ", last);
+  failure.message = MessageOfCrash(failure.source, assertion.empty() ? ErrorLineOf(facts["stderr"]) : assertion);
   return failure;
 }
 
@@ -163,14 +156,14 @@ FirstProblem FirstProblemOf(const RunResult& result) {
   return {};
 }
 
-Failure FailureOf(const RunResult& result, const std::function<void(std::string*)>& edit) {
+Failure FailureOf(const RunResult& result) {
   const FirstProblem first = FirstProblemOf(result);
   if (first.ended_early) return {std::string(ToString(result.simulation.reason))};
   if (first.anomaly == nullptr && first.finding == nullptr) {
     return {result.valid == Validity::kValid ? "" : std::string(ToString(result.valid))};
   }
-  Failure failure = first.anomaly != nullptr ? FailureOfAnomaly(*first.anomaly, {&first.anomaly->witness, &edit})
-                                             : FailureOfFinding(*first.finding, {&first.finding->facts, &edit});
+  Failure failure = first.anomaly != nullptr ? FailureOfAnomaly(*first.anomaly, ProblemTexts(&first.anomaly->witness))
+                                             : FailureOfFinding(*first.finding, ProblemTexts(&first.finding->facts));
   if (const CodeEvent* crash = FatalCrashOf(result);
       crash != nullptr && first.finding != nullptr && failure.place.empty()) {
     if (const CodeFrame* frame = FrameOfCrash(*crash)) failure.place = Shortened(frame->line.function, kSiteColumns);
@@ -179,7 +172,6 @@ Failure FailureOf(const RunResult& result, const std::function<void(std::string*
   for (const AssertionSeen& seen : result.simulation.coverage.assertions) {
     if (!failure.events.empty() && seen.kind == kRequiredLabel && seen.met) failure.labels.push_back(seen.message);
   }
-  failure.old_checksum = result.old_checksum;
   failure.witness = WitnessStepsOf(result.simulation.history, OperationsOfFailure(result));
   return failure;
 }

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -19,8 +18,7 @@ struct FirstProblem {
 };
 FirstProblem FirstProblemOf(const RunResult& result);
 
-// `edit` changes each text of the problem before it is read.
-Failure FailureOf(const RunResult& result, const std::function<void(std::string*)>& edit = nullptr);
+Failure FailureOf(const RunResult& result);
 
 // The positions in the history of the operations that an anomaly's witness names, ascending.
 std::vector<int64_t> NamedOperations(const Json& witness);

@@ -84,10 +84,7 @@ absl::Status ReadContainer(const std::string& name, const Json& json, RunConfig*
         Concat("is invalid: the container ", EscapeForTerminal(name), " ", container.status().message()));
   }
   NodeConfig* node = FindNode(config->nodes, name);
-  if (node == nullptr) {  // earlier releases kept the containers that the shrinker had removed
-    config->provenance.left_out.push_back(name);
-    return absl::OkStatus();
-  }
+  if (node == nullptr) return WrongField("containers", Concat("the run has no node '", EscapeForTerminal(name), "'"));
   node->container = *std::move(container);
   return ReadProgram("containers", json, {}, node);
 }
@@ -205,12 +202,12 @@ absl::Status ReadProperties(const Json& json, RunConfig* config) {
 }
 
 Json WriteClientPlace(const RunConfig& config) {
-  // Clients of earlier releases have no workspace.
   const auto client = std::ranges::find_if(config.nodes, IsUsersClient);
-  if (client == config.nodes.end() || !client->workspace.has_value()) return {};
+  if (client == config.nodes.end()) return {};
+  const UserCommand workspace = client->workspace.value_or(UserCommand());
   return Json::ObjectOf({{"typed", JsonList(config.provenance.clients)},
-                         {"directory", client->workspace->directory},
-                         {"hidden", JsonList(client->workspace->hidden)}});
+                         {"directory", workspace.directory},
+                         {"hidden", JsonList(workspace.hidden)}});
 }
 
 absl::Status ReadPrograms(const Json& json, RunConfig* config) {
@@ -224,10 +221,9 @@ absl::Status ReadContainers(const Json& json, RunConfig* config) {
 }
 
 absl::Status ReadClientPlace(const Json& json, RunConfig* config) {
-  if (StringIn(json, "directory").empty()) return WrongField("client-place", "it needs a directory");
   config->provenance.clients = TextsIn(json, "typed");
   for (NodeConfig& node : config->nodes) {
-    if (!IsUsersClient(node)) continue;
+    if (!IsUsersClient(node) || StringIn(json, "directory").empty()) continue;
     node.workspace = {StringIn(json, "directory"), TextsIn(json, "hidden")};
   }
   return absl::OkStatus();

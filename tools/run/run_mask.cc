@@ -4,9 +4,7 @@
 #include <optional>
 #include <set>
 
-#include "absl/strings/str_replace.h"
 #include "sim/history/packet.h"
-#include "tools/run/first_problem.h"
 #include "tools/secrets/detection.h"
 #include "tools/secrets/masking.h"
 
@@ -51,16 +49,6 @@ class FieldMask {
 
   const ValueMasker* masker_;
 };
-
-// Their seed files identify a failure by such a text: only whole values are masked, and no connection string.
-void MaskAsEarlierReleases(const std::vector<Secret>& secrets, std::string* text) {
-  std::vector<std::pair<std::string, std::string>> masks;
-  for (const Secret& secret : secrets) {
-    const bool was_secret = LooksSecret(secret.name, secret.value) || !HasPassword(secret.value);
-    if (was_secret && secret.value.size() >= kMinSearchedSecretBytes) masks.emplace_back(secret.value, kMasked);
-  }
-  absl::StrReplaceAll(masks, text);
-}
 
 }  // namespace
 
@@ -142,7 +130,6 @@ void RunMask::MaskHistory(RunResult* result) const {
 
 void RunMask::Mask(RunResult* result) const {
   if (masker_.empty()) return;
-  const Failure old = FailureOf(*result, [this](std::string* text) { MaskAsEarlierReleases(config_.secrets, text); });
   MaskHistory(result);
   SimulationResult& simulation = result->simulation;
   Coverage& coverage = simulation.coverage;
@@ -154,7 +141,6 @@ void RunMask::Mask(RunResult* result) const {
        coverage.trials.retried, coverage.trials.masked, coverage.trials.ignored, coverage.trials.unstable);
   mask(failed.names, failed.parents, failed.tolerated, failed.assertions, failed.signatures, failed.unfinished,
        result->tests.ran, result->tests.skipped, result->tests.tolerated);
-  if (FailureOf(*result).message != old.message) result->old_checksum = WithoutOutput(old).checksum;
 }
 
 absl::Status RunMask::Masked(const absl::Status& error) const {

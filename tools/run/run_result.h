@@ -42,7 +42,6 @@ struct RunResult {
   SimulationResult simulation;
   // Set if secrets were masked (run_mask.h). Only a checker may read the real history.
   std::optional<History> real_history;
-  std::string old_checksum;  // as in Failure
   Validity valid = Validity::kUnknown;
   // Maelstrom's map: {stats, availability, exceptions, net, workload, valid?}. tools/explain/describe.h
   // fills in its "anomalies" and "findings", and sets `text` and `leak`.

@@ -152,7 +152,7 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
       !Read(json, "call_digest", &summary.call_digest) || !Read(json, "virtual_s", &virtual_seconds) ||
       !Read(json, "wall_s", &summary.wall_seconds) || !Read(json, "operations", &summary.operations) ||
       !Read(json, "messages", &summary.messages) ||
-      (json.Find("packets") != nullptr && !Read(json, "packets", &summary.packets)) ||
+      !Read(json, "packets", &summary.packets) ||
       !Read(json, "store", &summary.store) || !Read(json, "reason", &summary.reason) ||
       !Read(json, "leak", &summary.leak) ||
       !Read(json, "doublecheck", &summary.doublecheck) || !failure.has_value() || !Read(json, "text", &summary.text)) {

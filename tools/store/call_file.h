@@ -1,6 +1,10 @@
 // The file of a run's system calls: of each node the first ones that its call digest is made of, so that a replay can
-// name the first that differs. A binary format of its own, a few bytes a call; docs/reference/file-formats.md has the
-// grammar.
+// name the first that differs.
+//
+//   file := "gyre calls 1\n" (length name count (time thread number outcome)*)*
+//
+// Numbers are varints. `time` is zigzag-encoded nanoseconds since the previous call. `number` is that of the system
+// call, or 0xff00 plus a signal. `outcome` is as in the call digest, rotated left by 8 bits and zigzag-encoded.
 #pragma once
 
 #include <string>

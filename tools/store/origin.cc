@@ -25,10 +25,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::pair<const char*, std::string RunOrigin::*> kOriginTexts[] = {
-    {"project", &RunOrigin::project}, {"store", &RunOrigin::store},   {"home", &RunOrigin::home},
-    {"account", &RunOrigin::account}, {"kernel", &RunOrigin::kernel}, {"cpu", &RunOrigin::cpu}};
-
 bool IsInside(const std::string& path, const std::string& directory) { return path.starts_with(directory + "/"); }
 
 std::string AccountOf(uint32_t user) {
@@ -91,25 +87,6 @@ RunOrigin OriginOf(const RunConfig& config) {
   origin.account = config.relocation.account.empty() ? AccountOf(origin.user) : config.relocation.account;
   if (utsname names = {}; uname(&names) == 0) origin.kernel = names.release;
   origin.cpu = RealCpuName();
-  return origin;
-}
-
-Json ToJson(const RunOrigin& origin) {
-  Json json = Json::ObjectOf({{"user", uint64_t{origin.user}}, {"group", uint64_t{origin.group}}});
-  for (const auto& [name, text] : kOriginTexts) json.Set(name, origin.*text);
-  return json;
-}
-
-std::optional<RunOrigin> OriginFromJson(const Json* json) {
-  if (json == nullptr) return std::nullopt;
-  RunOrigin origin;
-  for (const auto& [name, text] : kOriginTexts) {
-    if (const Json* value = json->Find(name); value != nullptr && value->is_string()) origin.*text = value->AsString();
-  }
-  for (const auto& [name, id] : {std::pair("user", &origin.user), std::pair("group", &origin.group)}) {
-    if (const Json* value = json->Find(name); value != nullptr && value->is_int())
-      *id = static_cast<uint32_t>(value->AsInt());
-  }
   return origin;
 }
 

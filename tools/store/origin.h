@@ -26,10 +26,6 @@ struct RunOrigin {
 // The origin of a run of `config` in this process, without its store.
 RunOrigin OriginOf(const RunConfig& config);
 
-Json ToJson(const RunOrigin& origin);
-// Returns nullopt for the runs of earlier releases, which have none.
-std::optional<RunOrigin> OriginFromJson(const Json* json);
-
 // The directory, or the parent in its repository, that corresponds to the recorded project.
 absl::StatusOr<std::string> CheckoutForRun(const RunRecord& record, const std::string& directory);
 

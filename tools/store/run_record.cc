@@ -1,5 +1,6 @@
 #include "tools/store/run_record.h"
 
+#include <algorithm>
 #include <cstring>
 #include <filesystem>
 #include <map>
@@ -11,6 +12,7 @@
 #include "sim/history/history_files.h"
 #include "sim/host/manifest.h"
 #include "tools/base/console.h"
+#include "tools/base/json_fields.h"
 #include "tools/resolve/provenance.h"
 #include "tools/resolve/run_options.h"
 #include "tools/run/docker_run.h"
@@ -18,48 +20,30 @@
 #include "tools/run/pack_root.h"
 #include "tools/run/version.h"
 #include "tools/store/call_file.h"
+#include "tools/store/migrate.h"
 
 namespace gyre {
-namespace {
 
-absl::Status NotARecord(const std::string& path, std::string_view why) {
-  return absl::InvalidArgumentError(
-      Concat(path, " cannot be read: ", why, "; give the directory of a run that gyre ", kVersion, " stored."));
+static void ListFields(NodeDigest& of, auto visit) {
+  visit("name", of.name), visit("call_digest", of.call_digest), visit("stops", of.stops), visit("calls", of.calls);
 }
 
-absl::Status Wrong(std::string_view why) { return absl::InvalidArgumentError(ToAbsl(why)); }
-
-const Json* MemberOfKind(const Json& json, const char* name, Json::Kind kind) {
-  const Json* value = json.Find(name);
-  return value != nullptr && value->kind() == kind ? value : nullptr;
+static void ListFields(SavedPause& of, auto visit) {
+  visit("key", of.key), visit("file", of.line.file), visit("line", of.line.number), visit("function", of.line.function);
+  visit("text", of.text), visit("thread", of.actor), visit("visit", of.visit), visit("ns", of.span);
 }
 
-bool ReadNodes(const Json& json, std::vector<NodeDigest>* nodes) {
-  const Json* array = MemberOfKind(json, "nodes", Json::Kind::kArray);
-  if (array == nullptr) return false;
-  for (const Json& each : array->AsArray()) {
-    const Json* name = MemberOfKind(each, "name", Json::Kind::kString);
-    const Json* digest = MemberOfKind(each, "call_digest", Json::Kind::kString);
-    const Json* stops = each.Find("stops");
-    const Json* calls = each.Find("calls");
-    const bool counted = stops != nullptr && IsCount(*stops) && calls != nullptr && IsCount(*calls);
-    if (name == nullptr || digest == nullptr || !counted) return false;
-    nodes->push_back({name->AsString(), digest->AsString(), stops->AsUint(), calls->AsUint()});
-  }
-  return true;
+static void ListFields(RunOrigin& of, auto visit) {
+  visit("user", of.user), visit("group", of.group), visit("project", of.project), visit("store", of.store);
+  visit("home", of.home), visit("account", of.account), visit("kernel", of.kernel), visit("cpu", of.cpu);
 }
 
-bool ReadManifest(const Json& json, std::vector<std::pair<std::string, std::string>>* manifest) {
-  const Json* files = MemberOfKind(json, "manifest", Json::Kind::kObject);
-  if (files == nullptr) return false;
-  for (const auto& [path, hash] : files->AsObject()) {
-    if (!hash.is_string()) return false;
-    manifest->emplace_back(path, hash.AsString());
-  }
-  return true;
+// `config` and `result` have their own readers and writers.
+static void ListFields(RunRecord& of, auto visit) {
+  visit("rules", of.rules), visit("version", of.version), visit("program", of.program), visit("nodes", of.nodes);
+  visit("manifest", of.manifest), visit("listings", of.listings), visit("other-inputs", of.other_inputs);
+  visit("project-checksum", of.project_checksum), visit("pauses", of.pauses), visit("origin", of.origin);
 }
-
-}  // namespace
 
 RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
   RunRecord record;
@@ -85,82 +69,38 @@ RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
 }
 
 Json ToJson(const RunRecord& record) {
-  Json::Array nodes;
-  for (const NodeDigest& node : record.nodes) {
-    nodes.push_back(Json::ObjectOf(
-        {{"name", node.name}, {"call_digest", node.call_digest}, {"stops", node.stops}, {"calls", node.calls}}));
-  }
-  Json manifest{Json::Object{}};
-  for (const auto& [path, hash] : record.manifest) manifest.AsObject().emplace_back(path, hash);
-  Json json = Json::ObjectOf({{"format", kRunRecordFormat},
+  Json json = Json::ObjectOf({{"format", kStoreFormat},
                               {"rules", record.rules},
                               {"version", record.version},
                               {"config", ConfigToJson(record.config)},
                               {"program", record.program},
-                              {"result", ToJson(record.result)},
-                              {"nodes", std::move(nodes)},
-                              {"manifest", std::move(manifest)}});
-  if (!record.listings.empty()) json.Set("listings", Json::Object(record.listings.begin(), record.listings.end()));
-  if (!record.other_inputs.empty()) json.Set("other-inputs", record.other_inputs);
-  if (!record.project_checksum.empty()) json.Set("project-checksum", record.project_checksum);
-  if (!record.pauses.empty()) json.Set("pauses", ToJson(record.pauses));
-  if (record.origin.has_value()) json.Set("origin", ToJson(*record.origin));
+                              {"result", ToJson(record.result)}});
+  Json others = EncodeChangedFields(record, {"nodes", "manifest"});
+  for (auto& [name, value] : others.AsObject()) json.Set(name, std::move(value));
   return json;
 }
 
 std::string ToText(const RunRecord& record) { return ToJson(record).Dump() + "\n"; }
 
-absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
-  const Json* format = MemberOfKind(json, "format", Json::Kind::kInt);
-  if (format == nullptr) return Wrong("it has no format number");
-  if (format->AsInt() < 1 || format->AsInt() > kRunRecordFormat) {
-    return Wrong(Concat("its format is ", format->AsInt(), ", but this version of gyre reads 1 to ", kRunRecordFormat));
-  }
-  const Json* version = MemberOfKind(json, "version", Json::Kind::kString);
-  const Json* program = MemberOfKind(json, "program", Json::Kind::kString);
-  const Json* config = MemberOfKind(json, "config", Json::Kind::kObject);
-  const Json* result = MemberOfKind(json, "result", Json::Kind::kObject);
-  if (version == nullptr || program == nullptr || config == nullptr || result == nullptr) {
-    const char* const name = !version ? "version" : !program ? "program" : !config ? "config" : "result";
-    return Wrong(Concat("its field '", name, "' is missing or has the wrong type"));
-  }
+absl::StatusOr<RunRecord> RecordFromJson(Json json) {
+  if (absl::Status status = MigrateRun(&json); !status.ok()) return status;
   RunRecord record;
-  // Runs from before rules had numbers: each format had its own.
-  const Json* rules = json.Find("rules");
-  if (rules != nullptr && !rules->is_int()) return Wrong("its rules version is not a number");
-  record.rules = (rules == nullptr ? format : rules)->AsInt();
-  record.version = version->AsString();
-  record.program = program->AsString();
-  absl::StatusOr<RunConfig> run = ConfigFromJson(*config);
-  if (!run.ok()) return run.status();
-  record.config = *std::move(run);
-  // An older run keeps its timing, so that it still shows its failure.
-  constexpr int64_t kFirstRulesWithStartGap = 60;
-  if (record.rules < kFirstRulesWithStartGap && !config->Find("start-gap")) record.config.start_gap = Duration();
-  absl::StatusOr<RunSummary> summary = SummaryFromJson(*result);
+  std::string wrong;
+  DecodeFields(json, &record, &wrong);
+  if (std::ranges::any_of(record.pauses, [](const SavedPause& pause) { return pause.span < 0; })) wrong = "ns";
+  for (const char* name : {"rules", "version", "program", "config", "result", "nodes", "manifest"}) {
+    if (wrong.empty() && json.Find(name) == nullptr) wrong = name;
+  }
+  if (!wrong.empty()) {
+    return absl::InvalidArgumentError(Concat("its field '", wrong, "' is missing or has the wrong type"));
+  }
+  record.pauses.resize(std::min(record.pauses.size(), kMaxSavedPauses));
+  absl::StatusOr<RunConfig> config = ConfigFromJson(*json.Find("config"));
+  if (!config.ok()) return config.status();
+  record.config = *std::move(config);
+  absl::StatusOr<RunSummary> summary = SummaryFromJson(*json.Find("result"));
   if (!summary.ok()) return summary.status();
   record.result = *std::move(summary);
-  // These releases had no recovery check. Its operations would turn a passing test into a different test.
-  constexpr int64_t kLastRulesWithoutRecovery = 26;
-  constexpr int64_t kLastRulesThatNameSymptoms = 60;
-  record.result.failure.may_be_symptom = record.rules <= kLastRulesThatNameSymptoms;
-  if (record.rules <= kLastRulesWithoutRecovery && record.result.valid == Validity::kValid &&
-      config->Find("recover-within") == nullptr) {
-    record.config.recover_within = Duration();
-  }
-  if (!ReadNodes(json, &record.nodes) || !ReadManifest(json, &record.manifest)) {
-    return Wrong("its nodes or its manifest are invalid");
-  }
-  if (const Json* listings = MemberOfKind(json, "listings", Json::Kind::kObject)) {
-    for (const auto& [path, hash] : listings->AsObject())
-      record.listings[path] = hash.is_string() ? hash.AsString() : "";
-  }
-  if (const Json* hash = MemberOfKind(json, "other-inputs", Json::Kind::kString))
-    record.other_inputs = hash->AsString();
-  if (const Json* checksum = MemberOfKind(json, "project-checksum", Json::Kind::kString))
-    record.project_checksum = checksum->AsString();
-  record.pauses = SavedPausesFromJson(json.Find("pauses"));
-  record.origin = OriginFromJson(json.Find("origin"));
   return record;
 }
 
@@ -181,10 +121,13 @@ absl::StatusOr<RunRecord> ReadRecord(const std::string& directory, const std::st
   const std::string path = Concat(directory, "/", kRunRecordFile);
   const absl::StatusOr<std::string> text = ReadFile(path);
   if (!text.ok()) return NoRunError(directory, text.status());
-  const absl::StatusOr<Json> json = ParseJson(*text);
-  if (!json.ok()) return NotARecord(path, ToStd(json.status().message()));
-  absl::StatusOr<RunRecord> record = RecordFromJson(*json);
-  if (!record.ok()) return NotARecord(path, ToStd(record.status().message()));
+  absl::StatusOr<Json> json = ParseJson(*text);
+  absl::StatusOr<RunRecord> record = json.ok() ? RecordFromJson(*std::move(json)) : json.status();
+  if (!record.ok()) {
+    const std::string advice = Concat("; give the directory of a run that gyre ", kVersion, " stored.");
+    return absl::InvalidArgumentError(Concat(path, " cannot be read: ", record.status().message(),
+                                             absl::IsUnimplemented(record.status()) ? "" : advice));
+  }
   record->result.store = directory;
   std::error_code ignored;
   if (const std::string real = std::filesystem::canonical(directory, ignored); real.ends_with(kRunOfPack)) {

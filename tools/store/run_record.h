@@ -17,8 +17,6 @@
 
 namespace gyre {
 
-// Of what is written. All from 1 on are read: what earlier releases stored opens for ever.
-inline constexpr int kRunRecordFormat = 2;
 inline constexpr char kRunRecordFile[] = "run.json";
 // The run of an unpacked pack, within the pack's directory (tools/pack).
 inline constexpr char kRunOfPack[] = "/store/pack/run";
@@ -54,8 +52,8 @@ RunRecord MakeRecord(const RunConfig& config, const RunResult& result);
 // run.json's text, and its value.
 std::string ToText(const RunRecord& record);
 Json ToJson(const RunRecord& record);
-// Errors are clauses: "a member is missing".
-absl::StatusOr<RunRecord> RecordFromJson(const Json& json);
+// Reads each format (migrate.h). Errors are clauses: "it has no format number".
+absl::StatusOr<RunRecord> RecordFromJson(Json json);
 // Reads the run in `directory`, and relocates it to this machine. `project` is as for Relocate. Errors name the file
 // and say what is wrong with it.
 absl::StatusOr<RunRecord> ReadRecord(const std::string& directory, const std::string& project = "");

@@ -1,11 +1,9 @@
-// SavedPause: a pause at one of the user's lines, described so that it can be found again after an edit. One thread.
+// SavedPause: a pause at one of the user's lines, described so that it can be found again after an edit.
 #pragma once
 
 #include <cstdint>
 #include <string>
-#include <vector>
 
-#include "sim/base/json.h"
 #include "sim/host/tracee/thread_event.h"
 
 namespace gyre {
@@ -20,9 +18,5 @@ struct SavedPause {
   uint64_t visit = 0;
   int64_t span = 0;  // ns
 };
-
-Json ToJson(const std::vector<SavedPause>& pauses);
-// Missing fields keep their defaults.
-std::vector<SavedPause> SavedPausesFromJson(const Json* json);
 
 }  // namespace gyre

@@ -14,6 +14,7 @@
 #include "tools/resolve/run_options.h"
 #include "tools/run/version.h"
 #include "tools/store/json_lines.h"
+#include "tools/store/migrate.h"
 #include "tools/store/seed_directory.h"
 #include "tools/store/seed_inputs.h"
 #include "tools/store/seed_paths.h"
@@ -115,6 +116,19 @@ size_t LineOfProblem(const std::vector<JsonField>& fields, const std::string& wh
 
 std::string ChecksumOfScenario(const Json& config) { return DigestOf(config.Canonical()).Hex().substr(0, 8); }
 
+bool IsEdited(const Json& seed) {
+  const Json *scenario = seed.Find("scenario"), *config = seed.Find("config");
+  return scenario != nullptr && (config == nullptr || *scenario != ChecksumOfScenario(*config));
+}
+
+// A migration is not an edit of the scenario.
+absl::Status MigrateSeed(Json* seed) {
+  const bool is_intact = seed->Find("scenario") != nullptr && !IsEdited(*seed);
+  absl::Status status = MigrateRun(seed);
+  if (is_intact) seed->Set("scenario", ChecksumOfScenario(*seed->Find("config")));
+  return status;
+}
+
 bool ReadExpectation(const Json* json, SeedExpectation* expect) {
   const Json* valid = json == nullptr ? nullptr : json->Find("valid");
   if (valid == nullptr) return false;
@@ -155,13 +169,6 @@ std::string ToText(const SeedFile& seed, const std::string& path) {
   for (const auto& [name, value] : run.AsObject()) {
     json.Set(name, name == "config" ? WithoutDefaults(value) : value);
   }
-  // Scripts may read the checksum, which is empty if the file has the message itself.
-  for (auto& [name, value] : json.AsObject()) {
-    if (value.Find("identity") == nullptr) continue;
-    Json identity = *value.Find("identity");
-    if (identity.Find("checksum") == nullptr) identity.Set("checksum", "");
-    value.Set("identity", std::move(identity));
-  }
   json.Set("scenario", record.is_edited ? "edited" : ChecksumOfScenario(*json.Find("config")));
   return PrettySeed(json);
 }
@@ -170,8 +177,10 @@ absl::Status EditSeedFile(const std::string& path, absl::FunctionRef<void(Json*)
   const absl::StatusOr<std::string> text = ReadTextFile(path);
   absl::StatusOr<Json> json = text.ok() ? ParseJson(*text) : text.status();
   if (!json.ok()) return json.status();
+  if (absl::Status status = MigrateSeed(&*json); !status.ok()) return NotASeed(path, ToStd(status.message()));
+  const Json before = *json;
   edit(&*json);
-  return WriteFileAtomically(path, PrettySeed(*json));
+  return *json == before ? absl::OkStatus() : WriteFileAtomically(path, PrettySeed(*json));
 }
 
 absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
@@ -181,13 +190,17 @@ absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
 }
 
 absl::StatusOr<SeedFile> ParseSeedFile(const std::string& text, const std::string& path) {
-  const absl::StatusOr<Json> json = ParseJson(text);
+  absl::StatusOr<Json> json = ParseJson(text);
   if (!json.ok()) return SyntaxErrorOfSeed(path, text, std::string(json.status().message()));
   const std::vector<JsonField> fields = FieldsOfJsonText(text);
   if (const auto repeated = std::ranges::find_if(fields, &JsonField::is_repeated); repeated != fields.end()) {
     return NotASeed(path, Concat("the field '", EscapeForTerminal(repeated->name), "' appears twice"), repeated->line);
   }
   const auto reject = [&](const std::string& why) { return NotASeed(path, why, LineOfProblem(fields, why)); };
+  // RecordFromJson reports any other error of the migration.
+  if (const absl::Status status = MigrateSeed(&*json); absl::IsUnimplemented(status)) {
+    return absl::InvalidArgumentError(Concat(EscapeForTerminal(path), " cannot be read: ", status.message()));
+  }
   SeedFile seed;
   const Json* story = json->Find("story");
   if (story == nullptr || !story->is_string()) return reject("it needs a text as its 'story'");
@@ -202,9 +215,7 @@ absl::StatusOr<SeedFile> ParseSeedFile(const std::string& text, const std::strin
   absl::StatusOr<RunRecord> record = RecordFromJson(*json);
   if (!record.ok()) return reject(absl::StrReplaceAll(record.status().message(), {{" in run.json", ""}}));
   seed.record = *std::move(record);
-  if (seed.failure.has_value()) seed.failure->identity.may_be_symptom = seed.record.result.failure.may_be_symptom;
-  const Json* scenario = json->Find("scenario");
-  seed.record.is_edited = scenario != nullptr && *scenario != Json(ChecksumOfScenario(*json->Find("config")));
+  seed.record.is_edited = IsEdited(*json);
   MakePathsAbsolute(path, &seed.record);
   if (!seed.record.other_inputs.empty()) InheritVariables(&seed.record.config);
   ShowMixedSeedDirectory(path, &seed.record.config);

@@ -39,7 +39,8 @@ absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path);
 // The same for a file at `path` that has this text. The file need not exist.
 absl::StatusOr<SeedFile> ParseSeedFile(const std::string& text, const std::string& path);
 
-// Changes the stored JSON. Writing the result of ReadSeedFile would store this shell's environment variables.
+// Changes the stored JSON, in the current format. Writing the result of ReadSeedFile would store this shell's
+// environment variables.
 absl::Status EditSeedFile(const std::string& path, absl::FunctionRef<void(Json*)> edit);
 
 // A file and no directory: what is there is to be a seed file.

@@ -34,8 +34,7 @@ constexpr std::string_view kHome = "{home}";
 // In front of an installed program: the directory of the caller's PATH that has it. As an element of PATH, the two
 // stand for that directory alone.
 constexpr std::string_view kOnPath = "{path}/";
-// A node inherits it from the caller (docs/concepts/how-it-works.md), and another machine's value would not work. The
-// first release also omitted PATH.
+// A node inherits it from the caller (docs/concepts/how-it-works.md), and another machine's value would not work.
 constexpr char kLibraryPath[] = "LD_LIBRARY_PATH";
 constexpr char kPath[] = "PATH";
 

@@ -26,7 +26,7 @@ void AddEvent(const RawEvent& raw, const JournalRecord& record, Trace* trace) {
     ++trace->events_left_out;
     return;
   }
-  const std::string_view text = (record.words.empty() ? record.text : record.words).substr(0, kTextBytes);
+  const std::string_view text = record.text.substr(0, kTextBytes);
   trace->events.push_back({.kind = raw.kind,
                            .time = raw.time,
                            .node = raw.node,

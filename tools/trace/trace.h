@@ -82,7 +82,7 @@ struct TraceEvent {
   std::string text = {};
   std::string key = {};    // of a decision; once linked also of a message's fate
   int64_t value = 0;       // of a decision; a packet's payload in bytes; once linked a message's delay in ns
-  std::string facts = {};  // of a finding, as JSON; empty in journals of the first releases
+  std::string facts = {};  // of a finding, as JSON
   uint64_t position = 0;   // of its record, in the file
 
   // Set by Linked only.

@@ -42,7 +42,7 @@ Trials::Clock::time_point DeadlineOf(uint64_t count, const RunSummary& replay, c
   return InSeconds(options.count.has_value() ? all : std::min(all, std::max(kDefaultSeconds, 10 * each)));
 }
 
-// A stored run or an older seed file has no script. Another seed would then change the operations.
+// A stored run has no script, and a seed file need not have one. Another seed would then change the operations.
 RunConfig WithScript(RunConfig config) {
   if (config.script.has_value() || HasNode(config, &NodeTraits::is_standalone)) return config;
   RunSurroundings surroundings;

@@ -53,12 +53,7 @@ WitnessCheck::WitnessCheck(const Failure& saved, const RunConfig& scenario)
     : steps_(saved.witness), is_of_events_(!saved.events.empty()), events_(saved.events), saved_labels_(saved.labels) {
   const std::vector<ScriptedOp> ops = scenario.script.value_or(Script()).main;
   for (const ScriptedOp& op : ops) {
-    // An older file has no witness, so each operation that succeeded stands in for it.
-    const bool stands_in = saved.stored_site && op.outcome == OpType::kOk && scenario.workload != kCommandsWorkload;
-    if (std::ranges::count(steps_, op.f, &WitnessStep::f) == 0) {
-      if (!stands_in) continue;
-      steps_.push_back({op.f});
-    }
+    if (std::ranges::count(steps_, op.f, &WitnessStep::f) == 0) continue;
     for (const ResultLink& link : op.follows) {
       const auto source = std::ranges::lower_bound(ops, link.operation, {}, &ScriptedOp::id);
       if (source == ops.end() || link.result.empty() || !link.result.back().is_string()) continue;

@@ -15,6 +15,7 @@
 #include "sim/base/file.h"
 #include "sim/base/json.h"
 #include "tools/run/run_files.h"
+#include "tools/store/migrate.h"
 #include "tools/trace/chains.h"
 #include "tools/web/plot/calls.h"
 #include "tools/web/windows.h"
@@ -119,6 +120,9 @@ Json::Array OperationsOfAnomalies(const Json& results) {
 std::string StoryJson(const std::string& directory, const std::string& id) {
   Json::Array problems;
   Json run = Member(directory, "run.json", &problems);
+  if (const absl::Status status = MigrateRun(&run); !status.ok() && run.is_object()) {
+    problems.push_back(Concat("run.json cannot be read: ", status.message()));
+  }
   Json results = Member(directory, "results.json", &problems);
   Json::Array operations = OperationsOfAnomalies(results);
   for (const char* name : {"history.jsonl", kJournalFile}) {

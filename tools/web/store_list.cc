@@ -13,6 +13,7 @@
 #include "sim/base/file.h"
 #include "sim/base/json.h"
 #include "tools/run/run_files.h"
+#include "tools/store/migrate.h"
 
 namespace gyre {
 namespace {
@@ -27,9 +28,9 @@ constexpr const char* kResultMembers[] = {"valid",    "seed",   "grade",   "virt
 gyre::Json RowOf(const std::string& path) {
   const absl::StatusOr<std::string> text = ReadFile(path);
   if (!text.ok()) return gyre::Json::ObjectOf({{"error", ToStd(text.status().message())}});
-  const absl::StatusOr<gyre::Json> json = ParseJson(*text);
-  const gyre::Json* result = json.ok() ? json->Find("result") : nullptr;
-  const gyre::Json* config = json.ok() ? json->Find("config") : nullptr;
+  gyre::Json json = ParseJson(*text).value_or(gyre::Json());
+  const gyre::Json* result = MigrateRun(&json).ok() ? json.Find("result") : nullptr;
+  const gyre::Json* config = json.Find("config");
   if (result == nullptr || !result->is_object() || config == nullptr || !config->is_object()) {
     return gyre::Json::ObjectOf({{"error", "run.json is incomplete, or from another version of gyre"}});
   }

@@ -30,7 +30,7 @@ std::string WithRenamedWords(std::string text, const TestNames& names) {
 }
 
 void RenameInFields(const TestNames& names, std::string_view field, Json* json) {
-  constexpr std::string_view kFields[] = {"args", "listed_test", "site", "test", "words"};
+  constexpr std::string_view kFields[] = {"args", "listed_test", "message", "site", "test", "words"};
   if (field == "operations") return;
   if (json->is_string() && std::ranges::count(kFields, field) > 0) *json = WithRenamedWords(json->AsString(), names);
   for (size_t i = 0; json->is_array() && i < json->AsArray().size(); ++i)

@@ -40,6 +40,7 @@
 #include "tools/search/sweep/record.h"
 #include "tools/search/sweep/seed_limit.h"
 #include "tools/search/sweep/shared_starts.h"
+#include "tools/store/migrate.h"
 #include "tools/store/seed_inputs.h"
 #include "tools/store/store.h"
 #include "tools/trace/recorder.h"
@@ -153,7 +154,7 @@ class Sweep {
       const SeedRange& seeds = *options_.seeds;
       if (outcome.seed < seeds.first || outcome.seed > seeds.last) return;
       done_.insert(outcome.seed);
-      outcome.summary.is_varied = test_.varies();  // earlier releases did not record it
+      outcome.summary.is_varied = test_.varies();  // optional in a line; the claim says it for all
       if (IsFailure(outcome)) outcome.command = ShellCommand(RunOf(outcome.seed));
       MarkKnown(&outcome);
       if (outcome.status == ExitStatus::kInvalid) settled_.Add(GroupOf(outcome), outcome.assumes);
@@ -169,11 +170,12 @@ class Sweep {
     absl::StatusOr<std::unique_ptr<SweepDb>> db = SweepDb::Open(options_.db);
     if (!db.ok()) return db.status();
     db_ = *std::move(db);
-    Json what = Json::ObjectOf({{"config", ConfigToJson(ClaimedConfigOf(test_.config()))},
+    Json what = Json::ObjectOf({{"format", kStoreFormat},
+                                {"config", ConfigToJson(ClaimedConfigOf(test_.config()))},
                                 {"vary", absl::StrJoin(test_.variation().vary, ",")},
                                 {"swarm", test_.variation().swarm},
-                                {"program", program_.digest()}});
-    if (!test_.variation().fixed) what.Set("fixed", false);
+                                {"program", program_.digest()},
+                                {"fixed", test_.variation().fixed}});
     if (options_.against.has_value()) what.Set("against", Concat(old_program_.digest(), " ", *options_.against));
     absl::Status status = db_->Claim(what.Dump());
     if (status.ok()) status = db_->ForEach([&](const SweepOutcome& outcome) { read_files_.Add(outcome.files); });

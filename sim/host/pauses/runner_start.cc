@@ -73,7 +73,7 @@ RunnerStart::RunnerStart(NodeState* node)
       own_({}, ProjectOf(*node->spec)),
       phase_(node->config->runner_loads > 0 ? Phase::kStart : Phase::kTests) {}
 
-// A run that an earlier release stored has no machine, and its pauses have keys that count from the start.
+// In a run with the plain machine, the keys of pauses count from the start.
 void RunnerStart::CountLoad(const Thread& thread) {
   ++progress_.loads;
   if (node_.machine == nullptr) return;

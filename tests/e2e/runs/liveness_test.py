@@ -126,6 +126,7 @@ class Causes(LivenessCase):
         # Earlier releases stored no message.
         seed = json.loads(self.read("bug.json"))
         seed["failure"].update(identity={}, site=None)
+        seed["format"] = 2
         self.write("old.json", json.dumps(seed))
         self.gyre("replay", "--bisect", "--nearby", 2, "old.json", status=1)
         self.write("flaws.py", source.replace("threading.Event().wait()  # the blocked", "send(name, client, reply)  #"), 0o755)

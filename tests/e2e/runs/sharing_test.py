@@ -224,11 +224,11 @@ for count, message in enumerate(map(json.loads, sys.stdin)):
         self.env["DB_URL"] = "postgres://app:InventedPlumWord@db"
         self.track("test.sh", '#!/bin/sh\nword=${DB_URL#*app:}; echo "error: bad ${word%@*}"; case $word in I*) exit 1; esac\n')
         self.sh("gyre run --seed 1 --env DB_URL -- ./test.sh; gyre save store/latest a.json --nearby 0")
-        seed = self.content("a.json").decode()
-        # An earlier release wrote the first checksum, which is that of "error: bad InventedPlumWord".
+        # Format 2 had the checksum of "error: bad InventedPlumWord".
+        seed = json.loads(re.sub(r'(?<="checksum":) ?"#\w{3}"', '"#86c"', self.content("a.json").decode()))
         self.track("test.sh", self.content("test.sh").decode().replace("word=", "echo edited; word="))
-        for checksum, answer in ("#86c", "still-fails"), ("#000", "fails-differently"):
-            self.write("shop/a.json", re.sub(r'(?<="checksum":) ?"#\w{3}"', f'"{checksum}"', seed))
+        for number, answer in (2, "still-fails"), (seed["format"], "fails-differently"):
+            self.write("shop/a.json", json.dumps({**seed, "format": number}))
             self.assertIn(f'"{answer}"', self.sh("gyre replay a.json --nearby 0 --json || true"))
 
     def test_only_the_committed_content_is_shareable(self):

@@ -78,7 +78,7 @@ class Stacks(StackTestCase):
         # It had absolute paths, and neither "bin" nor "stack".
         del seed["config"]["stack"]
         self.assertNotIn("bin", seed["config"])
-        seed["config"]["compose"], seed["rules"] = [self.path("compose.yaml")], 26
+        seed["config"]["compose"], seed["format"], seed["rules"] = [self.path("compose.yaml")], 2, 26
         self.write("seed.json", json.dumps(seed))
         Message("expected-valid").assert_in(self.sh("gyre replay seed.json"))
 

@@ -199,7 +199,8 @@ class Explained(WithNode):
         self.node(echo=r"sys.exit('Error: no\n    at f\nNode.js v20')")
         self.gyre(*TEST, status=1)
         record = json.loads(self.read("store/latest/run.json"))
-        record["result"]["site"] = "exit 1: Node.js v#"
+        record["result"].update(site="exit 1: Node.js v#", identity={"source": "exit 1", "message": "Node.js v#"})
+        record.update(format=2, rules=59)
         self.write("store/latest/run.json", json.dumps(record))
         self.assertEqual(self.gyre("shrink").err, "")
 

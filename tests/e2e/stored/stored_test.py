@@ -5,9 +5,11 @@ import glob
 import json
 import os
 import sqlite3
+import subprocess
 import sys
 import tarfile
 import unittest
+from pathlib import Path
 
 STORED = os.path.dirname(os.path.abspath(__file__))
 sys.path += [f"{STORED}/../runs", f"{STORED}/../web"]
@@ -114,6 +116,42 @@ class Stored(runs.RunsTestCase):
                     self.assertEqual(len(server.json("/api/sweeps")[1]["programs"]), 1)
                 finally:
                     server.stop()
+
+    def test_a_read_only_store_opens_and_stays_as_it_is(self):
+        def contents():
+            return {path: path.read_bytes() for path in Path(self.scratch).rglob("*") if path.is_file()}
+
+        for archive in RELEASES:
+            with self.subTest(os.path.basename(archive)):
+                self.open(archive)
+                run = next(run for run, result in self.stored_runs() if result["anomaly"] == "exit")
+                self.write(f"{run}/story.json", '{"stories":[]}')  # a cache without a version
+                before = contents()
+                subprocess.run(["chmod", "-R", "a-w", self.scratch], check=True)
+                self.addCleanup(subprocess.run, ["chmod", "-R", "u+w", self.scratch], check=True)
+                self.assertIn("out of echoes", self.gyre("explain", run, status=0).out)
+                self.assertIn("out of echoes", self.gyre("journal", run, status=0).out)
+                self.gyre("check", "store", status=1)
+                self.gyre("replay", "seeds", status=0)
+                self.assertEqual(len(self.gyre("sweep", "show", "sweep.db").out.splitlines()), 3)
+                server = serving.Server(self.path("store"))
+                try:
+                    self.assertTrue(server.json(f"/api/story/{run.removeprefix('store/')}")[1]["stories"])
+                finally:
+                    server.stop()
+                self.assertEqual(contents(), before)
+
+    def test_a_newer_format_is_named(self):
+        self.open(RELEASES[0])
+        run, _ = next(self.stored_runs())
+        for name in (f"{run}/run.json", "seeds/valid.json"):
+            self.write(name, json.dumps({**json.loads(self.read(name)), "format": 99}))
+        self.write("sweep.jsonl", '{"format": 99}\n')
+        with sqlite3.connect(self.path("sweep.db")) as db:
+            db.execute("""UPDATE about SET value = '{"format": 99}' WHERE name = 'config'""")
+        for words in (("explain", run), ("replay", "seeds/valid.json"), ("sweep", "status", "sweep.db"),
+                      ("merge", "all.db", "sweep.jsonl")):
+            Message("newer-format").assert_in(self.gyre(*words, status=254).err)
 
     def test_a_sweep_goes_on_and_takes_parts(self):
         for archive in RELEASES:

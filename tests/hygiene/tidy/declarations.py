@@ -16,8 +16,8 @@ ARCHITECTURES = ("sim/host/arch/arm64/", "sim/host/arch/x86_64/")
 CONFIG = "tools/run/config.h"
 CONFIG_TABLE = ("tools/run/config_fields.cc", "tools/run/config_json.cc", "tools/run/node_json.cc",
                 "tools/run/script_json.cc")
-# The resolver, and the code that declares, writes and reads run.json's config.
-KNOWS_KIND = re.compile(r"tools/resolve/|tools/run/(\w*config\.h|config_fields\.cc|\w+_json\.(cc|h))$")
+# The resolver, and the code that declares, writes, reads and migrates run.json's config.
+KNOWS_KIND = re.compile(r"tools/resolve/|tools/store/migrate\.cc|tools/run/(\w*config\.h|config_fields\.cc|\w+_json\.(cc|h))$")
 # A kind of run is only visible through these names, whatever expression they are part of.
 REVEALS_KIND = re.compile(r'\b([pP]rovenance|node_kind)\b(?!\.h")|\bnode_json\.h\b')
 # The fields of run.json that only one kind of run has.

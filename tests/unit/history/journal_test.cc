@@ -60,7 +60,7 @@ std::vector<JournalRecord> Sample() {
 
 bool Same(const JournalRecord& a, const JournalRecord& b) {
   return a.kind == b.kind && a.role == b.role && a.time == b.time && a.node == b.node && a.peer == b.peer &&
-         a.message == b.message && a.text == b.text && a.facts == b.facts && a.words == b.words;
+         a.message == b.message && a.text == b.text && a.facts == b.facts;
 }
 
 // Writes the records; the digest.
@@ -120,7 +120,7 @@ TEST_CASE("the facts of a finding come back, and are in no digest") {
   CHECK(Write(d / "another", {finding}) != bare);
 }
 
-TEST_CASE("a finding of an earlier release has a sentence instead") {
+TEST_CASE("a finding that was stored as a sentence is read as facts") {
   const Scratch d;
   constexpr std::string_view kPayload("\7\0\0" "bad-line 3 0123" "\0" "n1 wrote: no", 31);
   const std::string payload(kPayload);
@@ -130,12 +130,12 @@ TEST_CASE("a finding of an earlier release has a sentence instead") {
   for (int shift = 0; shift < 32; shift += 8) journal.push_back(static_cast<char>(checksum >> shift));
   REQUIRE(WriteFileAtomically(d / "journal", journal + payload).ok());
   JournalRecord finding = Record(Kind::kFinding, 0, 0, 0, 0, "bad-line 3 0123");
-  finding.words = "n1 wrote: no";
+  finding.facts = R"({"what":"text","text":"n1 wrote: no"})";
   CHECK(Read(d / "journal", {finding}).problem == "");
   CHECK(Read(d / "journal", {finding}).good == 1);
 }
 
-TEST_CASE("the README's example") {
+TEST_CASE("a small journal, byte by byte") {
   const Scratch d;
   const std::vector<JournalRecord> records = {
       Record(Kind::kEndpoint, 0, 0, 0, 0, "n1"),

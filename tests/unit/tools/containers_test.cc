@@ -30,6 +30,8 @@ Container FullContainer() {
   container.after_start = {{"sh", "-c", "echo up"}};
   container.test_commands = {"/opt/antithesis/test/v1/main/first_fill.sh"};
   container.spared_from = {"kill"};
+  container.limits = {.ulimits = {{"memlock", {64, UINT64_MAX}}}, .sysctls = {{kKeepaliveTimeSysctl, "5"}}};
+  container.network.ports = {{8080, 80, true}};
   return container;
 }
 

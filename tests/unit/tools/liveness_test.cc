@@ -81,7 +81,7 @@ TEST_CASE("outages without a cause differ by their error, and by the faults sinc
   CHECK(matches("timed out", {"kill db"}));
   CHECK(!matches("timed out", {"pause app"}));
   CHECK(!matches("refused", {"kill db"}));
-  CHECK(matches("", {}));
+  CHECK(!matches("", {}));
 }
 
 // The system serves again so many seconds after each fault has begun.

@@ -269,6 +269,10 @@ TEST_CASE("stories that were written with a run, wherever it is now") {
   const Json stories = *ParseJson(*StoredStoriesOf(moved));
   CHECK(*stories.Find("directory") == Json(moved));
   CHECK(stories.Find("commands")->AsArray()[0] == Json("gyre replay " + moved));
+  // A cache without today's version is ignored, and stays as it is.
+  REQUIRE(WriteFileAtomically(moved + "/story.json", R"({"stories":[]})").ok());
+  CHECK(*ParseJson(*StoriesOf(moved))->Find("stories") == *stories.Find("stories"));
+  CHECK(*ReadFile(moved + "/story.json") == R"({"stories":[]})");
 }
 
 TEST_CASE("the progress line") {

@@ -60,15 +60,6 @@ TEST_CASE("run.json reads back equal") {
   CheckGolden("run.json", ToText(record));
 }
 
-TEST_CASE("a run of format 2 without a number of its rules was done by rules 2") {
-  std::string text = ToText(Sample());
-  REQUIRE(absl::StrReplaceAll({{"\"rules\":2,", ""}}, &text) == 1);
-  const absl::StatusOr<RunRecord> record = RecordFromJson(*ParseJson(text));
-  REQUIRE(record.ok());
-  CHECK(record->rules == 2);
-  CHECK(RunRecord().rules == kRules);
-}
-
 TEST_CASE("what is no run, in full text") {
   const TemporaryDirectory directory;
   struct Row {
@@ -76,7 +67,7 @@ TEST_CASE("what is no run, in full text") {
     const char* why;
   };
   const std::string whole = ToText(Sample());
-  const std::string newer = absl::StrReplaceAll(whole, {{"\"format\":2", "\"format\":9"}});
+  const std::string newer = absl::StrReplaceAll(whole, {{"\"format\":3", "\"format\":9"}});
   const std::string no_result = absl::StrReplaceAll(whole, {{"\"result\"", "\"other\""}});
   const std::string outside = absl::StrReplaceAll(whole, {{"\"n2\"", "\"../../x\""}});
   const std::string service = absl::StrReplaceAll(whole, {{"\"n2\"", "\"lin-kv\""}});

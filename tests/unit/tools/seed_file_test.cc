@@ -56,7 +56,6 @@ TEST_CASE("a seed file may move with its program; what is the system's stays") {
     const absl::StatusOr<SeedFile> again = ReadSeedFile(Concat(here, place, "/seeds/x.json"));
     REQUIRE_MESSAGE(again.ok(), std::string(again.status().message()));
     SeedFile expected = Sample(here + place);
-    expected.record.config.start_gap = Duration();  // the default under the sample's rules
     std::sort(expected.record.manifest.begin(), expected.record.manifest.end());
     CHECK(ToText(again->record) == ToText(expected.record));
     CHECK(again->expect == expected.expect);
@@ -90,7 +89,7 @@ TEST_CASE("what is no seed file, in full text") {
       {with("\"story\"", "\"tale\""), "@no-story-3"},
       {with("\"expect\"", "\"expected\""), "@seed-no-expect"},
       {with("\"expect\": {\n    \"valid\": false", "\"expect\": {\n    \"valid\": 0"), "@seed-bad-expect"},
-      {with("\"format\": 2", "\"format\": 9"), "@format-reads-2"},
+      {with("\"format\": 3", "\"format\": 9"), "@format-reads-2"},
       {with("\"bin\"", "\"bun\""), "@config-run-lacks-bin"},
       {with("\"args\"", "\"arts\""), "@config-run-json-arts"},
       {with("\"result\"", "\"other\""), "@member-missing-2"},

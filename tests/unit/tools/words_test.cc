@@ -38,8 +38,6 @@ TEST_CASE("a finding in words, with its time or without") {
 TEST_CASE("a finding of another release is told as it is") {
   const RunFinding said = Finding(Said("n1 ended with exit 3 at 1.500s: a node must run"));
   CHECK(InWords(said) == "n1 ended with exit 3 at 1.500s: a node must run");
-  CHECK(InWords(said, {.says_when = false}) == "n1 ended with exit 3: a node must run");
-  CHECK(Wrong(said) == "ended with");
   CHECK(InWords(Finding(Json::ObjectOf({{"what", "news"}, {"a", 1}}))) == "n1 {\"what\":\"news\",\"a\":1}");
   CHECK(InWords(Finding(Json::ObjectOf({{"what", "crash"}}))) == "node n1 {\"what\":\"crash\"}");
 }

@@ -111,7 +111,7 @@ void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story)
     story->headline = EscapeForTerminal(words->what);
     story->headline.text = AsSentence(std::move(story->headline.text));
     story->why = SummaryOf(*words);
-  } else {  // of a run that an earlier gyre stored
+  } else {  // the witness lacks a fact
     story->headline.text = EscapeForTerminal(story->reason.substr(0, story->reason.find('\n')));
   }
   std::vector<uint32_t> invocations;

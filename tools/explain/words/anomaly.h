@@ -20,7 +20,7 @@ struct AnomalyWords {
   std::string drawing;  // lines of operations over time
 };
 
-// Returns nullopt if the witness lacks a required field, as in runs that an earlier release stored.
+// Returns nullopt if the witness lacks a required field.
 std::optional<AnomalyWords> WordsOf(const Anomaly& anomaly, const History& history, const CheckOptions& options,
                                     OpPositions positions = OpPositions::kShown);
 

@@ -1,7 +1,7 @@
 // The inputs for describing an anomaly: its witness and its history. Both are borrowed.
 //
 // Reading a field that is missing, has the wrong type or points outside the history marks the facts as incomplete. That
-// happens if another checker uses the same kind name, or if an earlier release stored the run.
+// happens if another checker uses the same kind name. Callers then print the text of the anomaly.
 #pragma once
 
 #include <cstdint>

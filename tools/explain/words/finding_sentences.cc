@@ -414,6 +414,8 @@ constexpr Sentence kSentences[] = {
      "the run has been invalid since {since_ns}, and {sent} messages have been sent since then<, {an_operation} per "
      "operation>. " BUSIEST ". Look for a node that sends several messages for each one it receives."},
     {"until", Lead::kNone, "it reached the requested stop time of {until_ns}"},
+    // A sentence that is already complete.
+    {"text", Lead::kNone, "{text}"},
 };
 
 }  // namespace

@@ -17,11 +17,8 @@ namespace gyre {
 namespace {
 
 constexpr size_t kEventBytes = 2'000;
-constexpr char kSaid[] = "said";
 // In Sentence::text, ends the part by which setup failures are grouped.
 constexpr char kAlike = '|';
-// The words to emphasize in the sentences that earlier releases stored instead of facts.
-constexpr std::string_view kEmphasizedInOldRuns[] = {"ended with", "wrote nothing"};
 
 // The context that all sentences of one finding share.
 struct Scene {
@@ -134,23 +131,6 @@ std::string SubjectOf(const Json& facts, const Scene& scene) {
   return "";
 }
 
-// Formats a sentence that an earlier release stored. Such a sentence includes the time.
-MarkedText SaidInWords(std::string text, const Scene& scene) {
-  const std::string when = Concat(" at ", ToString(scene.time));
-  const size_t at = scene.wording->says_when ? std::string::npos : text.substr(0, text.find('\n')).find(when);
-  if (at != std::string::npos) text.erase(at, when.size());
-  for (const std::string_view words : kEmphasizedInOldRuns) {
-    const size_t begin = text.find(words);
-    if (begin != std::string::npos) return {std::move(text), {{begin, words.size(), true}}};
-  }
-  return {std::move(text)};
-}
-
-const std::string* SaidIn(const Json& facts) {
-  const Json* said = facts.Find(kSaid);
-  return said != nullptr && said->is_string() ? &said->AsString() : nullptr;
-}
-
 const Json::Array& ListIn(const Json& facts, std::string_view name) {
   static const Json::Array* const none = new Json::Array;
   const Json* list = facts.Find(name);
@@ -199,7 +179,6 @@ MarkedText SetupInWords(const Json& facts, const Wording& wording) {
 
 MarkedText MarkedInWords(const RunFinding& finding, const Wording& wording) {
   const Scene scene(finding.facts, finding.node, finding.time, wording);
-  if (const std::string* said = SaidIn(finding.facts)) return SaidInWords(*said, scene);
   MarkedText text = Marked(SubjectOf(finding.facts, scene), Text(finding.facts, scene));
   const Json* cause = finding.facts.Find("cause");
   if (cause == nullptr) return text;
@@ -212,12 +191,10 @@ std::string InWords(const RunFinding& finding, const Wording& wording) { return 
 
 std::string DeedInWords(const RunFinding& finding, const Wording& wording) {
   const Scene scene(finding.facts, finding.node, finding.time, wording);
-  const bool is_whole = SaidIn(finding.facts) != nullptr || finding.facts.Find("cause") != nullptr;
-  return is_whole ? InWords(finding, wording) : Text(finding.facts, scene).text;
+  return finding.facts.Find("cause") != nullptr ? InWords(finding, wording) : Text(finding.facts, scene).text;
 }
 
 std::string InWords(const JournalRecord& record, std::string_view node, const Wording& wording) {
-  if (record.facts.empty()) return std::string(record.words.empty() ? record.text : record.words);
   const absl::StatusOr<Json> facts = ParseJson(record.facts);
   if (!facts.ok()) return std::string(record.text);
   return InWords(RunFinding{record.time, std::string(node), "", *facts}, wording);
@@ -266,6 +243,6 @@ bool WordExceptions(const Wording& wording, History* history) {
   return true;
 }
 
-Json Said(std::string_view sentence) { return Json::ObjectOf({{kSaid, sentence}}); }
+Json Said(std::string_view sentence) { return Json::ObjectOf({{"what", "text"}, {"text", sentence}}); }
 
 }  // namespace gyre

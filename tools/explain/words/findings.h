@@ -45,7 +45,7 @@ std::string InOneLine(std::string_view text);
 // changed.
 bool WordExceptions(const Wording& wording, History* history);
 
-// Wraps a sentence as facts. Runs from earlier releases stored only the sentence.
+// Wraps a sentence as facts.
 Json Said(std::string_view sentence);
 
 }  // namespace gyre

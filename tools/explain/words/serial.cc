@@ -76,9 +76,8 @@ void AddDifferenceAfterFaults(Facts& facts, AnomalyWords* words) {
   SetSerialWords(facts, "The faults have ended, but a new key gets another outcome", words);
 }
 
-// An earlier release reported this without the experiment.
 void AddSerialDifference(Facts& facts, AnomalyWords* words) {
-  if (!facts.Has("slowed")) return SetSerialWords(facts, "Two equal serial runs differ", words);
+  if (!facts.Has("slowed")) return facts.MarkIncomplete();
   const std::string call = TrialCallsText(facts, "ops", "");
   SetSerialWords(facts, Concat(call, " races with its own background work. Whenever that work is faster"), words);
 }

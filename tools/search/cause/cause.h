@@ -139,7 +139,7 @@ struct PauseCause {
   Kind kind = Kind::kPauses;
   uint64_t seeds = 0;                     // that were tried, for kAlways
   bool is_smallest = false;               // no pause can be removed or shortened
-  std::optional<FailureRates> reruns;     // older files have none
+  std::optional<FailureRates> reruns;     // nullopt: not measured
   std::vector<ThreadEvent> events;        // the pauses, and what threads did around them
   std::vector<MachineEvent> machine;      // that the failure needs; for kPlainOrder, with which the run passes
   std::vector<Disturbance> disturbances;  // that the failure needs, in a run with containers

@@ -11,6 +11,7 @@
 #include "sim/base/file.h"
 #include "tools/base/console.h"
 #include "tools/resolve/claim.h"
+#include "tools/store/migrate.h"
 
 namespace gyre {
 namespace {
@@ -22,7 +23,7 @@ constexpr char kSchema[] =
     "CREATE TABLE IF NOT EXISTS seeds(seed INTEGER PRIMARY KEY, status INTEGER, kind TEXT, line TEXT);"
     "INSERT OR IGNORE INTO about VALUES('format', '1');"
     "COMMIT;";
-constexpr char kDbFormat[] = "1";
+constexpr char kDbFormat[] = "1";  // of the tables; the JSON in them has its own
 constexpr int kPatience = 10'000;  // ms that another process may write
 
 // A statement, finalized at the end.
@@ -50,8 +51,8 @@ class Statement {
 }  // namespace
 
 absl::StatusOr<SweepOutcome> OutcomeFromLine(std::string_view line) {
-  const absl::StatusOr<Json> json = ParseJson(line);
-  if (!json.ok()) return json.status();
+  absl::StatusOr<Json> json = ParseJson(line);
+  if (absl::Status status = json.ok() ? MigrateOutcome(&*json) : json.status(); !status.ok()) return status;
   absl::StatusOr<RunSummary> summary = SummaryFromJson(*json);
   if (!summary.ok()) return summary.status();
   const Json* status = json->Find("status");
@@ -61,10 +62,7 @@ absl::StatusOr<SweepOutcome> OutcomeFromLine(std::string_view line) {
   SweepOutcome outcome;
   outcome.seed = summary->seed;
   outcome.status = static_cast<ExitStatus>(status->AsInt());
-  // The first two releases did not number their rules, and the first did not count packets.
-  const Json* rules = json->Find("rules");
-  const int64_t before = json->Find("packets") == nullptr ? 1 : 2;
-  outcome.rules = rules != nullptr && rules->is_int() ? rules->AsInt() : before;
+  if (const Json* rules = json->Find("rules"); rules != nullptr && rules->is_int()) outcome.rules = rules->AsInt();
   outcome.text = summary->text;
   outcome.summary = *std::move(summary);
   const Json* replay = json->Find("replay");
@@ -132,7 +130,7 @@ absl::Status SweepDb::CheckFormat() {
   if (!anything.ok()) return anything.status();
   Statement statement(db_, "SELECT value FROM about WHERE name = 'format'");
   if (statement.Step() != SQLITE_ROW) return NotOurs();
-  if (statement.Text(0) == kDbFormat) return absl::OkStatus();
+  if (statement.Text(0) == kDbFormat) return config().status();
   return absl::InvalidArgumentError(Concat(EscapeForTerminal(path_), " is from another version of gyre: its format is ",
                                            EscapeForTerminal(statement.Text(0)), ", but this version reads ", kDbFormat,
                                            "; use another file."));
@@ -155,7 +153,11 @@ absl::StatusOr<std::string> SweepDb::config() {
   const int result = statement.Step();
   if (result == SQLITE_DONE) return std::string();
   if (result != SQLITE_ROW) return Error("read");
-  return statement.Text(0);
+  Json claim = ParseJson(statement.Text(0)).value_or(Json());
+  const absl::Status status = MigrateClaim(&claim);
+  if (status.ok()) return claim.Dump();
+  if (!absl::IsUnimplemented(status)) return NotOurs();
+  return absl::InvalidArgumentError(Concat(EscapeForTerminal(path_), " cannot be read: ", status.message()));
 }
 
 absl::Status SweepDb::Claim(const std::string& config) {
@@ -169,7 +171,6 @@ absl::Status SweepDb::Claim(const std::string& config) {
   const absl::StatusOr<Json> there = ParseJson(*claimed);
   const absl::StatusOr<Json> here = ParseJson(config);
   if (!there.ok() || !here.ok()) return NotOurs();
-  if (!there->is_object() || !here->is_object()) return NotOurs();
   const std::vector<std::string> differences = DifferencesOf(*there, *here);
   if (!differences.empty()) {
     return absl::FailedPreconditionError(Concat(EscapeForTerminal(path_), " has results from a different sweep: ",

@@ -38,6 +38,7 @@ class SweepDb {
   absl::StatusOr<bool> Add(const SweepOutcome& outcome);
   // Each seed's outcome, by seed.
   absl::Status ForEach(absl::FunctionRef<void(const SweepOutcome&)> tell);
+  // The claim, in the current format. Empty if there is none yet.
   absl::StatusOr<std::string> config();
 
  private:

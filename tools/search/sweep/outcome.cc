@@ -1,5 +1,7 @@
 #include "tools/search/sweep/outcome.h"
 
+#include "tools/store/migrate.h"
+
 namespace gyre {
 
 std::string GroupOf(const SweepOutcome& outcome) {
@@ -24,6 +26,7 @@ bool IsNewFailure(const SweepOutcome& outcome) { return IsFailure(outcome) && ou
 
 std::string ToJsonLine(const SweepOutcome& outcome) {
   Json json = ToJsonWithCoverage(outcome.summary);
+  json.Set("format", kStoreFormat);
   json.Set("rules", outcome.rules);
   json.Set("status", static_cast<int>(outcome.status));
   if (IsFailure(outcome)) json.Set("replay", outcome.replay);

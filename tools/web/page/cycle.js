@@ -15,7 +15,6 @@ export function cycleElement({sights, operations}) {
     return from && [
       el("p", {class: "card"}, el("b", {}, visible(from.name)), visible(`${from.name === from.client ? "" : `, ${from.client}`} at ${from.node}: `),
         operationText(from)),
-      // Stories of earlier releases have only the short text.
-      el("p", {class: `sight${sight.missed ? " missed" : ""}`}, el("b", {}, visible(sight.type ?? "")), " ", visible(sight.why ?? sight.text))];
+      el("p", {class: `sight${sight.missed ? " missed" : ""}`}, el("b", {}, visible(sight.type)), " ", visible(sight.why))];
   }));
 }

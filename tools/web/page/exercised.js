@@ -89,7 +89,7 @@ function errorTable(errors) {
 }
 
 /**
- * Some seeds carry a summary of all seeds up to them. Records of earlier releases have none.
+ * Some seeds carry a summary of all seeds up to them.
  * @param {{state: string, exercised?: Exercised}[]} outcomes
  */
 export function exercisedSection(outcomes) {

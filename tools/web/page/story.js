@@ -76,8 +76,8 @@ export class StoryView {
     this.events = eventsOf(this.pictured);
     this.drawTabs();
     replace(this.headline, story.headline.map(({text, is}) => is ? el("em", {class: is}, visible(text)) : visible(text)));
-    this.printed.hidden = !story.printed;  // reports of earlier releases have none
-    replace(this.printed, visible(story.printed ?? ""));
+    this.printed.hidden = !story.printed;
+    replace(this.printed, visible(story.printed));
     replace(this.cause, story.needed_faults ? el("p", {class: "words"}, visible(story.needed_faults.trim().replace("\n\n", "\n"))) : null,
       causeElements(story.cause));
     replace(this.note, (story.faults_note ?? "").split("`").map((part, i) => i % 2 ? el("code", {}, part) : part));

@@ -11,8 +11,7 @@ function messageRow(message, story, links) {
   return {time: message.sent, kind, who, what: [body, " ", el("i", {}, fate + again + (message.note ? `; ${visible(message.note)}` : ""))]};
 }
 
-// Returns null if the story has no excerpt, as with real servers and in reports from earlier releases. The table starts expanded
-// unless a root cause was found.
+// Returns null if the story has no excerpt, as with real servers. The table starts expanded unless a root cause was found.
 export function excerptElement(story, links) {
   const {excerpt} = story;
   if (!excerpt?.messages.length) return null;

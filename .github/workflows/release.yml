@@ -27,7 +27,7 @@ jobs:
           bin/gyre new python lin-kv --server
           bin/gyre test -w lin-kv --bin lin-kv/lin-kv-adapter.py --node-count 1 --time-limit 10 --seed 1 --doublecheck
           bin/gyre check share/doc/gyre/docs/guides/checking-histories/history.edn --consistency-models snapshot-isolation
-          bin/gyre test -w echo --bin share/gyre/guide/01-echo/echo.py --time-limit 10 --seed 1
+          bin/gyre test -w echo --bin share/doc/gyre/docs/tutorial/01-echo/echo.py --time-limit 10 --seed 1
       - name: Try the wheel and the npm package
         working-directory: ${{ runner.temp }}
         run: |

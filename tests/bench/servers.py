@@ -22,7 +22,7 @@ import time
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
-ADAPTERS = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "systems")
+ADAPTERS = os.path.normpath(os.path.join(os.path.abspath(__file__), "../../../workloads/adapters"))
 NAMES = ("n0", "n1", "n2")
 RATE, RARE = 50, 0.2  # Operations a second.
 SETTLE = 3  # Seconds after the start that are in no figure: runtimes still compile, and servers still meet.

@@ -26,8 +26,6 @@ SUMMARY = "Deterministic simulation testing for distributed systems"
 LICENSE = "Apache-2.0"
 MACHINES = {"amd64": "x86_64", "arm64": "aarch64"}
 LIBRARIES = "share/gyre/libraries/workload/"
-# Only the archive and the Debian package have users of the paths that tools/release/package keeps for earlier releases.
-OLD_PATHS = ("share/doc/gyre/tests/guide/", "share/doc/gyre/tools/libraries/")
 README = f"""# gyre
 
 {SUMMARY}. gyre runs unmodified Linux programs in virtual time, injects faults, and replays
@@ -58,7 +56,7 @@ def read_archive(path: Path) -> Files:
     with tarfile.open(path) as archive:
         for member in archive:
             name = member.name.partition("/")[2]
-            stream = None if member.issym() or name.startswith(OLD_PATHS) else archive.extractfile(member)
+            stream = None if member.issym() else archive.extractfile(member)
             if stream is not None:
                 files[name] = File(stream.read(), member.mode)
     return files

@@ -10,7 +10,7 @@ import re
 import subprocess
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../unit/images"))
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../tools/containers"))
 from make_image import File, Image, Layer, busybox, folder, save  # noqa: E402
 
 # Like the official entrypoint, this starts a temporary server without TCP first. Clients wait for the second "ready".

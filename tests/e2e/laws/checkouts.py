@@ -54,7 +54,7 @@ def build_programs(directory: Path, gyre: Path) -> None:
     run_tool(directory, "cc", "-s", "-pthread", "sources/load.c", "-o", "load")
     run_tool(directory, "cc", "-s", "-pthread", "-static", "sources/check.c", "-o", "check")
     if shutil.which("/bin/busybox"):
-        run_tool(directory, sys.executable, str(HERE.parents[1] / "unit/images/make_image.py"), "images.tar", "busybox:1")
+        run_tool(directory, sys.executable, str(HERE.parents[2] / "tools/containers/make_image.py"), "images.tar", "busybox:1")
 
 
 @dataclass

@@ -153,7 +153,7 @@ sleep 0.2; echo "the server said $(wget -qO- --post-data "$DB_URL" http://app/cg
 """
 BUILD = f"""#!/usr/bin/python3 -B
 import sys
-sys.path.insert(0, {str(TESTS / "unit/images")!r})
+sys.path.insert(0, {str(TESTS.parent / "tools/containers")!r})
 from make_image import Image, Layer, busybox, save
 start = Layer({{"/start": open("start.sh", "rb").read(), "/inside": open("inside.sh", "rb").read()}})
 save("images.tar", Image("app:1", [busybox(), start], {{"Cmd": ["/start"]}}))

@@ -10,7 +10,7 @@ import unittest
 
 import runs
 
-sys.path.insert(0, os.path.join(runs.ROOT, "tests/unit/images"))
+sys.path.insert(0, os.path.join(runs.ROOT, "tools/containers"))
 from make_image import Image, Layer, busybox, save  # noqa: E402  pylint: disable=wrong-import-position
 
 # Busybox has no UDP server. The numbers are AF_INET and SOCK_DGRAM.

@@ -114,7 +114,7 @@ exec sleep infinity
 """
 BUILD = f"""#!/usr/bin/python3 -B
 import sys
-sys.path.insert(0, {os.path.join(runs.ROOT, "tests/unit/images")!r})
+sys.path.insert(0, {os.path.join(runs.ROOT, "tools/containers")!r})
 from make_image import Image, Layer, busybox, save
 shell = busybox()
 start = Layer({{"/start": open("start.sh", "rb").read()}})

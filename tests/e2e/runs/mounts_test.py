@@ -14,7 +14,7 @@ import unittest
 
 import runs
 
-sys.path.insert(0, os.path.join(runs.ROOT, "tests/unit/images"))
+sys.path.insert(0, os.path.join(runs.ROOT, "tools/containers"))
 from make_image import File, Image, Layer, busybox, save  # noqa: E402  pylint: disable=wrong-import-position
 from golden import Message  # noqa: E402
 

@@ -7,7 +7,7 @@ import sys
 
 import runs
 
-sys.path.insert(0, os.path.join(runs.ROOT, "tests/unit/images"))
+sys.path.insert(0, os.path.join(runs.ROOT, "tools/containers"))
 from make_image import Image, Layer, busybox, save  # noqa: E402  pylint: disable=wrong-import-position
 
 

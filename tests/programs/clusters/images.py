@@ -13,7 +13,7 @@ from types import MappingProxyType
 from typing import Callable, Mapping, Optional, Sequence
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [HERE, os.path.join(HERE, "../../unit/images")]
+sys.path[:0] = [HERE, os.path.join(HERE, "../../../tools/containers")]
 from make_image import File, Image, Layer, busybox, folder, save  # pylint: disable=wrong-import-position
 from packages import bytecode, debian  # pylint: disable=wrong-import-position
 

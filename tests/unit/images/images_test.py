@@ -13,8 +13,8 @@ import unicodedata
 import unittest
 
 from golden import Message
+from store_case import GYRE, SMALL, StoreTest  # also puts make_image on the path
 from make_image import File, Image, Layer, config_of, digits, docker_files, oci_files, pack, save
-from store_case import GYRE, SMALL, StoreTest
 
 FOREIGN = "arm64" if os.uname().machine == "x86_64" else "amd64"
 OURS = "amd64" if os.uname().machine == "x86_64" else "arm64"

@@ -5,8 +5,8 @@ import os
 import unittest
 
 from golden import Message
+from store_case import FIND_IMAGE, GYRE, SMALL, StoreTest  # also puts make_image on the path
 from make_image import Image, Layer, config_of, digits, docker_files, oci_files, pack, save
-from store_case import FIND_IMAGE, GYRE, SMALL, StoreTest
 
 
 class EngineTest(StoreTest):

@@ -3,10 +3,12 @@
 import os
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 
-from make_image import File, Image, Layer, save
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../tools/containers"))
+from make_image import File, Image, Layer, save  # noqa: E402
 
 GYRE = os.environ["GYRE"]
 FIND_IMAGE = os.environ["FIND_IMAGE"]

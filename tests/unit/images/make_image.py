@@ -1,1 +1,0 @@
-../../../tools/containers/make_image.py

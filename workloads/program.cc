@@ -29,7 +29,7 @@ constexpr uint64_t kMaxQuestions = 100'000;  // for one request
 constexpr size_t kMaxLabelBytes = 200;
 constexpr size_t kEventBytesPerLimit = 16u << 20;  // each such part of the events extends the time limit once more
 
-// A library rejects check_events without the second field, because an earlier gyre would never call that method.
+// Older copies of the libraries reject a `check_events` without "has_events".
 Json DescribeRequest() { return Json::ObjectOf({{"type", "describe"}, {"has_events", true}}); }
 
 pid_t StartWorkload(const Program& program, const std::string& directory, int socket, int output,
@@ -200,7 +200,6 @@ absl::Status WorkloadProgram::Describe() {
                   .final_ops = final_ops.AsArray(),
                   .nodes = {}};
   description_.checks_events = has("check_events");
-  description_.has_old_library = json->Find("event_kinds") == nullptr;
   for (const auto& [name, names] : {std::pair("nodes", &description_.nodes),
                                     {"event_kinds", &description_.event_kinds},
                                     {"required_labels", &description_.required_labels},

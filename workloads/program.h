@@ -46,7 +46,6 @@ struct WorkloadDescription {
   std::vector<std::string> event_kinds = {};  // empty: all
   std::vector<std::string> required_labels = {};
   std::vector<std::string> files = {};  // the modules of a script, as far as its library knows them
-  bool has_old_library = false;         // from before check_events
 
   // `generate` and `step` must keep no state, but these checks may.
   bool has_own_check() const { return checks || checks_final || checks_events; }

@@ -55,15 +55,6 @@ void NoteUnguardedCheck(const WorkloadDescription& description, std::vector<std:
   notes->emplace_back("check_events has no required label, so a pass does not show that it checked anything.");
 }
 
-// Python and JavaScript accept a method that their library does not know.
-void NoteOldLibrary(const Program& program, std::vector<std::string>* notes) {
-  for (const std::string& path : {program.bin, program.args.empty() ? "" : program.args[0]}) {
-    const std::string text = path.ends_with(".py") || path.ends_with("js") ? ReadFile(path).value_or("") : "";
-    if (text.find("check_events") == std::string::npos && text.find("checkEvents") == std::string::npos) continue;
-    notes->push_back(Concat("The workload's library is too old to call check_events. ", kUpdateLibrary));
-  }
-}
-
 }  // namespace
 
 bool IsWorkloadCommand(const std::string& typed) {
@@ -95,8 +86,6 @@ absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words,
     if (!status.ok()) return status;
   }
   NoteUnguardedCheck(description, &words->notes);
-  if (description.has_old_library)
-    NoteOldLibrary(*FindNode(run.nodes, &NodeTraits::defines_operations)->program, &words->notes);
   if (!description.checks_history() && !description.checks_events && options->properties.empty()) {
     words->notes.emplace_back(
         "The workload has no model, check or checker. A run fails only by a crash, an assertion or a failed recovery.");

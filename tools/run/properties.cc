@@ -173,10 +173,7 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartPropertiesProgram(const Ru
   const WorkloadDescription& description = (*started)->description();
   absl::Status status = EventKindsOf(description).status();
   if (status.ok() && !description.checks_events) {
-    status = absl::InvalidArgumentError(
-        description.has_old_library
-            ? Concat("The library of the properties program is too old for check_events. ", kUpdateLibrary)
-            : "The properties program has no check_events method.");
+    status = absl::InvalidArgumentError("The properties program has no check_events method.");
   } else if (description.checks_history()) {
     status = absl::InvalidArgumentError(
         "The properties program has a model, a check or a checker, which only -w runs. Give it to -w, or check the "

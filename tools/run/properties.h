@@ -19,8 +19,6 @@
 
 namespace gyre {
 
-inline constexpr char kUpdateLibrary[] = "`gyre new LANGUAGE workload` writes a current copy.";
-
 // REQUIRES: config.properties. `before_exec` is as in WorkloadProgram::Start.
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartPropertiesProgram(const RunConfig& config,
                                                                         const std::function<void()>& before_exec = {});

@@ -242,7 +242,6 @@ public final class Gyre {
         try {
             Process gyre = new ProcessBuilder(command).directory(project).redirectErrorStream(true).start();
             String report = new String(gyre.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (report.contains("has no option --shrink")) report = "This library is newer than gyre. Update gyre.";
             if (gyre.onExit().join().exitValue() != 0) throw new AssertionError(report);
         } catch (IOException error) {
             throw new UncheckedIOException("Cannot run gyre. Put it on PATH, or set GYRE to its path.", error);
@@ -349,7 +348,7 @@ public final class Gyre {
                 + ", or make it private");
     }
 
-    private static Op describe(Workload<?> workload, Op request) {
+    private static Op describe(Workload<?> workload) {
         for (Class<?> type = workload.getClass(); type != Workload.class; type = type.getSuperclass()) {
             for (Method method : type.getDeclaredMethods()) {
                 String name = method.getName();
@@ -363,9 +362,6 @@ public final class Gyre {
         for (String name : List.of("generate", "invoke", "step", "check")) if (overrides(workload, name)) methods.add(name);
         if (overrides(workload, "checkFinal")) methods.add("check_final");
         if (overrides(workload, "checkEvents")) methods.add("check_events");
-        if (methods.contains("check_events") && !request.containsKey("has_events")) {
-            throw new IllegalStateException("This library is newer than gyre, which would not call checkEvents. Update gyre.");
-        }
         for (String name : List.of("setup", "connect", "closeClient")) overrides(workload, name);
         return object("version", 1, "methods", methods, "initial", workload.initial, "timed", workload.timed,
                 "final", workload.finalOps, "checker", workload.checker, "checker_options", workload.checkerOptions,
@@ -416,7 +412,7 @@ public final class Gyre {
         while (true) {
             Op request = receive();
             Op response = switch (request.string("type")) {
-                case "describe" -> object("workload", describe(workload, request));
+                case "describe" -> object("workload", describe(workload));
                 case "generate" -> object("op", workload.generate(new Draw(request.integer("index"))));
                 case "step" -> {
                     Step<S> step = workload.step((S) request.get("state"), (Op) request.get("op"));

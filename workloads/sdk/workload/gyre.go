@@ -245,8 +245,6 @@ func runGyreCommand(t GoTest, words []string) {
 	report, err := command.CombinedOutput()
 	if command.ProcessState == nil {
 		t.Fatal("Cannot run gyre. Put it on PATH, or set GYRE to its path: ", err)
-	} else if bytes.Contains(report, []byte("has no option --shrink")) {
-		t.Fatal("This library is newer than gyre. Update gyre.")
 	} else if err != nil {
 		t.Fatal("\n", string(report))
 	}
@@ -453,21 +451,17 @@ func (w Workload[S]) violationIn(history []Op) *Violation {
 }
 
 type modelRequest[S any] struct {
-	Type      string
-	Index     int
-	State     S
-	Op        Op
-	History   []Op
-	Events    []Op
-	HasEvents bool `json:"has_events"`
+	Type    string
+	Index   int
+	State   S
+	Op      Op
+	History []Op
+	Events  []Op
 }
 
 func (w Workload[S]) responseTo(request modelRequest[S]) Op {
 	switch request.Type {
 	case "describe":
-		if w.CheckEvents != nil && !request.HasEvents {
-			panic("This library is newer than gyre, which would not call CheckEvents. Update gyre.")
-		}
 		return Op{"workload": w.describe()}
 	case "generate":
 		return Op{"op": w.Generate(Draw{request.Index})}

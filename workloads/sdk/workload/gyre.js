@@ -219,15 +219,12 @@ function serveModel(workload) {
   const names = { generate: 'generate', invoke: 'invoke', step: 'step', check: 'check', checkFinal: 'check_final',
     checkEvents: 'check_events' };
   const handlers = {
-    describe(request) {
+    describe() {
       checkNames(workload);
-      if (workload.checkEvents && !request.has_events) {
-        throw new TypeError('This library is newer than gyre, which would not call checkEvents. Update gyre.');
-      }
       const { initial, timed, final, checker, checkerOptions, nodes, keepClients } = workload;
       const methods = Object.keys(names).filter((name) => workload[name]).map((name) => names[name]);
       const renamed = { checker_options: checkerOptions, keep_clients: keepClients,
-        event_kinds: workload.eventKinds ?? [], required_labels: workload.requiredLabels };
+        event_kinds: workload.eventKinds, required_labels: workload.requiredLabels };
       const files = Object.keys(load.cache).filter((file) => !file.includes('/node_modules/'));
       return { workload: { version: 1, methods, initial, timed, final, checker, nodes, files, ...renamed } };
     },
@@ -353,7 +350,7 @@ function runGyre(words) {
     load('node:child_process').execFile(process.env.GYRE ?? packaged, words.map(String), options, (error, out, err) => {
       if (!error) resolve();
       else if (error.syscall) reject(new Error('Cannot run gyre. Put it on PATH, or set GYRE to its path.', { cause: error }));
-      else reject(new Error(err.includes('has no option --shrink') ? 'This library is newer than gyre. Update gyre.' : out + err));
+      else reject(new Error(out + err));
     });
   });
 }

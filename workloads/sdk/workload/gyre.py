@@ -192,8 +192,6 @@ def _run_gyre(*words: object) -> None:
         env["PATH"] = os.pathsep.join(dict.fromkeys([scripts, *os.get_exec_path()]))
     done = subprocess.run([env.get("GYRE", "gyre"), *map(str, words)], env=env, text=True, errors="replace",
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
-    if "has no option --shrink" in done.stdout:
-        raise AssertionError("This library is newer than gyre. Update gyre.")
     if done.returncode != 0:
         raise AssertionError(done.stdout)
 
@@ -322,8 +320,6 @@ class _Model:
         if not __debug__:
             raise TypeError("python -O would skip every assert in a check: remove -O, and unset PYTHONOPTIMIZE")
         methods = [name for name in _METHODS if hasattr(workload, name)] + (["model_lines"] if self.watch else [])
-        if "check_events" in methods and "has_events" not in request:
-            raise TypeError("This library is newer than gyre, which would not call check_events. Update gyre.")
         fields = {name: getattr(workload, name, None) for name in _FIELDS}
         paths = [getattr(module, "__file__", None) for module in list(sys.modules.values())]
         fields["files"] = [path for path in paths if isinstance(path, str) and not _is_installed(path)]

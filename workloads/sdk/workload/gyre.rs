@@ -264,9 +264,7 @@ impl Workload {
         self
     }
 
-    fn describe(&self, request: &Json) -> Json {
-        let is_supported = self.check_events.is_none() || request["has_events"] == true;
-        assert!(is_supported, "This library is newer than gyre, which would not call check_events. Update gyre.");
+    fn describe(&self) -> Json {
         let methods = [
             ("generate", self.generate.is_some()),
             ("invoke", self.connect.is_some()),
@@ -277,7 +275,6 @@ impl Workload {
         ];
         let mut description = Json::Object(self.description.clone());
         description["version"] = 1.into();
-        description["event_kinds"] = self.description.get("event_kinds").into();
         description["methods"] = methods.iter().filter(|method| method.1).map(|method| method.0).collect();
         description
     }
@@ -305,7 +302,7 @@ impl Workload {
         loop {
             let request = receive();
             let mut response = match (request["type"].str(), &self.generate, &self.step) {
-                ("describe", ..) => object! {"workload": self.describe(&request)},
+                ("describe", ..) => object! {"workload": self.describe()},
                 ("generate", Some(generate), _) => object! {"op": generate(&Draw { index: request["index"].int() })},
                 ("step", _, Some(step)) => match step(request["state"].clone(), &request["op"]) {
                     (state, Some(result)) => object! {"next": object! {"state": state, "result": result}},
@@ -407,7 +404,6 @@ fn run_gyre(words: &[&str], options: &[&str]) {
     let done = gyre.args(words).args(options).current_dir(project).output();
     let done = done.expect("Cannot run gyre. Put it on PATH, or set GYRE to its path");
     let report = String::from_utf8_lossy(&[done.stdout, done.stderr].concat()).into_owned();
-    assert!(!report.contains("has no option --shrink"), "This library is newer than gyre. Update gyre.");
     assert!(done.status.success(), "{report}");
 }
 

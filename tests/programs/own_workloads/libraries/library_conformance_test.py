@@ -144,11 +144,6 @@ class Conformance:
         self.assertEqual(message, {"op": DRAWN, "labels": ["drawn"]})
         self.assertEqual(ask({"type": "check_events", "events": []}), {"violation": None})
 
-    def test_an_older_gyre_cannot_skip_check_events(self):
-        program, ask = self.start_model(self.tickets)
-        self.assertIsNone(ask({"type": "describe"}))
-        self.assertIn("Update gyre", program.stderr.read())
-
     def test_a_property_from_the_sweep_to_the_fix(self):
         def gyre(line, status):
             done = subprocess.run(["sh", "-c", f"{GYRE} {line}"], cwd=self.scratch, text=True, stdout=subprocess.PIPE,
@@ -227,15 +222,6 @@ class Conformance:
         subprocess.run([GYRE, "save", "store/latest", "bug.json"], cwd=self.scratch, check=True, stdout=subprocess.DEVNULL)
         self.assertTrue(self.call("replay", "bug.json")[0])
         self.assertEqual(self.call("replay", "bug.json", "--bin", "./fixed.py"), (False, ""))
-
-    def test_an_older_gyre_is_named(self):
-        # Releases without --shrink print this message.
-        old = self.scratch / "old-gyre"
-        old.write_text("#!/bin/sh\necho 'gyre: gyre sweep has no option --shrink; `gyre sweep --help` lists its options.' >&2\nexit 254\n")
-        old.chmod(0o755)
-        has_failed, report = self.call("sweep", "ci", gyre=str(old))
-        self.assertTrue(has_failed)
-        self.assertIn("Update gyre", report)
 
 
 class WithAssert(Conformance):

@@ -9,48 +9,29 @@ from __future__ import annotations
 
 import argparse
 import re
-import resource
 import signal
 import subprocess
 from collections.abc import Iterator
-from dataclasses import dataclass
 from itertools import groupby, takewhile
 from pathlib import Path
+
+from zoo import Row, rows_in, used_seconds
 
 LABELS = ("Why: ", "Observed: ", "When: ")
 
 
-@dataclass
-class Bug:
-    group: str
-    options: list[str]
-    command: list[str]
-    what: str
-
-    @property
-    def name(self) -> str:
-        return " ".join(Path(word).name for word in self.command if word != "--bug")
+def bugs_in(table: Path) -> Iterator[Row]:
+    return (row for row in rows_in(table) if row.anomalies)
 
 
-def bugs_in(table: Path) -> Iterator[Bug]:
-    options: dict[str, list[str]] = {}
-    for line in table.read_text().splitlines():
-        fields = line.split("\t")
-        if fields[0] == "options":
-            options[fields[1]] = fields[2].split()
-        elif fields[0] == "bug":
-            yield Bug(fields[1], options[fields[1]], fields[2].split(), fields[5])
-
-
-def failing_run(gyre: str, bug: Bug, store: Path) -> Path | None:
+def failing_run(gyre: str, bug: Row, store: Path) -> Path | None:
     """The run of the bug's kept seed file, of the seed that its row names, or of the first seed that fails."""
     kept = Path("seeds") / f"rare-{bug.name.replace(' ', '-')}.json"
     named = re.search(r"; seed (\d+)$", bug.what)
-    arguments = [str(Path(word).resolve()) if "/" in word else word for word in bug.command[1:]]
     ranges = [["--seeds", f"{named[1]}-{named[1]}"]] if named else []
     commands = [["replay", str(kept)]] if kept.exists() else [
         ["sweep", *bug.options, *seeds, "--stop-after", "1", "--jobs", "1", "--doublecheck-ratio", "0", "--time-budget", "120",
-         "--bin", bug.command[0], "--", *arguments] for seeds in (*ranges, ["--seeds", "1-200"] + ([] if named else ["--fixed"]))]
+         *bug.program] for seeds in (*ranges, ["--seeds", "1-200"] + ([] if named else ["--fixed"]))]
     for command in commands:
         if not (store / "latest").exists():
             subprocess.run([gyre, command[0], "--store", str(store), *command[1:]], capture_output=True, check=False)
@@ -72,11 +53,6 @@ def answer_of(bisect: list[str]) -> list[str]:
     if process.returncode not in (0, 2, 128 + signal.SIGINT):
         return ["bisect failed"]
     return said
-
-
-def used_seconds() -> float:
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
 
 
 def main() -> None:

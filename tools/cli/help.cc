@@ -37,7 +37,6 @@ struct CommandGroup {
   const char* heading;
   const char* names;
 };
-// `gyre zoo` is left out: it tests gyre itself.
 constexpr CommandGroup kMainGroups[] = {
     {"Find a bug, and prove its fix", "new sweep run replay test"},
     {"Understand a failure", "explain shrink bisect debug serve"},

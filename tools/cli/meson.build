@@ -6,7 +6,7 @@ cli_lib = static_library('cli',
   'command.cc', 'completion.cc', 'debug.cc', 'diff.cc', 'doc.cc', 'doctor.cc', 'explain.cc', 'first_program.cc',
   'help.cc', 'images.cc', 'journal.cc', 'look_in.cc', 'man_page.cc', 'manual.cc', 'merge.cc', 'new.cc', 'new_files.cc',
   'pack.cc', 'pause_report.cc', 'plot.cc', 'replay.cc', 'run.cc', 'save.cc', 'serve.cc', 'shrink.cc', 'sweep.cc',
-  'sweep_queries.cc', 'test.cc', 'version.cc', 'zoo.cc',
+  'sweep_queries.cc', 'test.cc', 'version.cc',
   kwargs: tool_code, dependencies: [commits, debugger])
 # Whole, as each command registers itself.
 cli = declare_dependency(link_whole: cli_lib, link_with: commit_lib, dependencies: [commits, debugger, workloads])

@@ -68,12 +68,4 @@ std::string AdviceToContinue(const std::string& run, const std::string& store, c
                 " --time-budget ", FormatDuration(budget, Seconds(1)), "\n");
 }
 
-std::string ToString(const Chance& chance) {
-  const double cost = chance.cpu_seconds / static_cast<double>(std::max<uint64_t>(1, chance.failures));
-  // Two significant digits, but "100" instead of "1e+02".
-  const auto percent = [](double share) { return share >= 0.995 ? "100" : absl::StrFormat("%.2g", 100 * share); };
-  return absl::StrFormat("%d of %d seeds (%s to %s%%), %s%.3g CPU seconds each", chance.failures, chance.runs,
-                         percent(chance.low()), percent(chance.high()), chance.failures == 0 ? "more than " : "", cost);
-}
-
 }  // namespace gyre

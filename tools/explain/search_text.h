@@ -1,9 +1,8 @@
-// Text for the sizes and failure rates that searches return. One thread.
+// Text for the sizes and bounds that searches return. One thread.
 #pragma once
 
 #include <string>
 
-#include "tools/search/chance.h"
 #include "tools/search/item_bounds.h"
 #include "tools/search/shrinker.h"
 
@@ -23,8 +22,5 @@ std::string BusyMachineNote();
 
 // The lines with that note, and with the command that continues a search from its best run.
 std::string AdviceToContinue(const std::string& run, const std::string& store, const SearchOptions& options);
-
-// "3 of 500 seeds (0.2 to 1.7%), 812 CPU seconds each"
-std::string ToString(const Chance& chance);
 
 }  // namespace gyre

@@ -110,7 +110,6 @@ const Trial* Trials::Cached(const std::string& key, const TrialRequest& request)
 // Returns nullptr if the run has no result.
 const Trial* Trials::Finish(Job job, const WorkerPool::Ended& ended) {
   ++runs_;
-  cpu_seconds_ += ended.cpu_seconds;
   absl::StatusOr<Trial> trial = ParseTrial(ended.line, job.config, lines);
   last_error_ = trial.status();
   // A changed run may break an assumption of the user's workload, such as a nonempty history. The search skips it.
@@ -280,15 +279,6 @@ std::optional<size_t> Trials::First(size_t count, Make make, absl::FunctionRef<b
   RunEach(count, make, SeedTrial(), [&](size_t number, const Trial& trial) {
     if (wanted(trial)) first = number;
     return first == number;
-  });
-  return first;
-}
-
-std::optional<Trials::Numbered> Trials::FirstWith(const FailureGate& failure, size_t count, Make make) {
-  std::optional<Numbered> first;
-  RunEach(count, make, {.wants_details = true, .only_for = &failure}, [&](size_t number, const Trial& trial) {
-    if (failure.IsIn(trial.summary)) first = {number, trial};
-    return failure.IsIn(trial.summary);
   });
   return first;
 }

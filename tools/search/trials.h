@@ -75,8 +75,6 @@ class Trials {
   const Trial* RunHere(const RunConfig& config, const RunSurroundings& surroundings);
   // The first of `count` candidates that `wanted` accepts.
   std::optional<size_t> First(size_t count, Make make, absl::FunctionRef<bool(const Trial& trial)> wanted);
-  // The first candidate that has the failure, with its details.
-  std::optional<Numbered> FirstWith(const FailureGate& failure, size_t count, Make make);
   // The results of all candidates, or fewer if time runs out. `report` is called in the child process.
   std::vector<Numbered> All(size_t count, Make make, const std::function<Json(Trace recorded)>& report = nullptr);
   // The base of all the above. Results come in any order. `receive` returns whether later candidates are not needed.
@@ -93,7 +91,6 @@ class Trials {
   // The whole time budget, to the nearest minute.
   int64_t minutes() const { return std::chrono::round<std::chrono::minutes>(deadline_ - begun_).count(); }
   uint64_t runs() const { return runs_; }
-  double cpu_seconds() const { return cpu_seconds_; }
   bool stopped() const;
   // Whether the whole budget is spent, including the reserve.
   bool is_overdue() const { return Clock::now() >= deadline_; }
@@ -124,7 +121,6 @@ class Trials {
   Clock::duration reserve_ = {};
   Clock::duration start_time_ = {};  // that the saved start took
   uint64_t runs_ = 0;
-  double cpu_seconds_ = 0;
   absl::Status failure_;
   absl::Status last_error_;
   std::map<std::string, Trial> cache_;

@@ -43,7 +43,6 @@ ANY_WORD = re.compile("|".join(pattern.replace(" ", r"\s+") for pattern, _ in WO
 STABLE_LITERALS = {
     r"gyre: the program ended with status %d\n",  # printed inside a node, by sim/init
     r"gyre: the program ended with status %d, and starts again\n",  # likewise
-    "convict-only",  # an option of `gyre zoo`
     "mended",  # the change of a seed in the JSON of `gyre sweep --against`
     "no reply within the time-out",  # the error text of an operation in a history
     "overtaken",  # the name of a cause pattern

@@ -8,13 +8,18 @@
 #include "sim/base/concat.h"
 #include "tests/unit/tools/golden.h"
 #include "tools/resolve/run_options.h"
-#include "tools/search/zoo_table.h"
+#include "tools/search/sweep/resolved_test.h"
+#include "tools/search/sweep/sweep_options.h"
 
 namespace gyre::drawn_options_test {
 namespace {
 
 ResolvedTest Resolved(const Words& words) {
-  const absl::StatusOr<ResolvedTest> test = ResolveWords({}, words);
+  const absl::StatusOr<CommandLine<SweepCommandOptions>> line = ParseCommandLine<SweepCommandOptions>("sweep", words);
+  REQUIRE_MESSAGE(line.ok(), line.status().ToString(), " in ", absl::StrJoin(words, " "));
+  TestSpec spec = TestSpec().With(line->settings);
+  spec.arguments = line->program_arguments;
+  const absl::StatusOr<ResolvedTest> test = ResolvedTest::Of(spec);
   REQUIRE_MESSAGE(test.ok(), test.status().ToString(), " in ", absl::StrJoin(words, " "));
   return *test;
 }

@@ -12,7 +12,6 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
-#include "tools/cli/pause_report.h"
 #include "tools/commits/commit_report.h"
 #include "tools/commits/find_commit.h"
 #include "tools/explain/describe.h"
@@ -29,6 +28,7 @@
 #include "tools/store/recorded.h"
 #include "tools/store/seed_file.h"
 #include "tools/store/store.h"
+#include "tools/workflow/pause_cause.h"
 #include "tools/workflow/report_runs.h"
 #include "tools/workflow/stored_run.h"
 

@@ -7,7 +7,6 @@
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
 #include "tools/cli/shrink.h"
-#include "tools/cli/pause_report.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/markdown.h"
 #include "tools/explain/sweep_exercise.h"
@@ -15,6 +14,7 @@
 #include "tools/search/pauses.h"
 #include "tools/store/recorded.h"
 #include "tools/store/store.h"
+#include "tools/workflow/pause_cause.h"
 
 namespace gyre {
 namespace {

@@ -239,24 +239,19 @@ std::string SuiteReport::IgnoredText() const {
 }
 
 std::string SuiteReport::JUnit(const std::string& command) const {
-  const std::string suite = XmlText(command);
-  std::string xml = absl::StrFormat(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"gyre %s\" tests=\"%d\" failures=\"%d\">\n", suite,
-      std::max<size_t>(entries_.size(), 1), Sorted().size());
-  if (entries_.empty()) absl::StrAppendFormat(&xml, "  <testcase classname=\"gyre.%s\" name=\"%s\"/>\n", suite, suite);
+  using enum JUnitCase::Result;
+  std::vector<JUnitCase> cases;
+  if (entries_.empty()) cases.push_back({command});
   std::map<std::string, int> uses;  // CI services show only one case for each name
   for (const Entry& each : entries_) {
+    const int use = ++uses[LabelOf(each)];
+    const std::string name = Concat(LabelOf(each), use == 1 ? "" : Concat(" (", use, ")"));
     const std::string message =
         Concat("[", ClassWordsOf(each).name, "] ", each.message, each.why.empty() ? "" : " - ", each.why);
-    const std::string result =
-        each.is_ignored ? "<skipped message=\"ignored\"/>"
-                        : absl::StrFormat(R"(<failure type="%s" message="%s">%s</failure>)",
-                                          XmlText(each.first.failure.anomaly), XmlText(message), XmlText(each.command));
-    const int use = ++uses[LabelOf(each)];
-    absl::StrAppendFormat(&xml, "  <testcase classname=\"gyre.%s\" name=\"%s%s\">\n    %s\n  </testcase>\n", suite,
-                          XmlText(LabelOf(each)), use == 1 ? "" : Concat(" (", use, ")"), result);
+    cases.push_back(each.is_ignored ? JUnitCase{name, kSkipped, "ignored"}
+                                    : JUnitCase{name, kFailed, message, each.first.failure.anomaly, each.command});
   }
-  return xml + "</testsuite>\n";
+  return JUnitXml(command, cases);
 }
 
 }  // namespace gyre

@@ -240,29 +240,19 @@ std::string SweepReport::JUnit(const std::string& workload, bool is_redacted) co
   CHECK(keep_all_);
   std::vector<Case> cases = cases_;
   std::sort(cases.begin(), cases.end(), [](const Case& a, const Case& b) { return a.seed.number < b.seed.number; });
-  std::string out = absl::StrFormat(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"gyre %s\" tests=\"%d\" failures=\"%d\">\n",
-      XmlText(workload), count_, failures_);
+  using enum JUnitCase::Result;
+  std::vector<JUnitCase> all;
   for (Case& each : cases) {
     if (is_redacted) {
       each.group = each.text = each.redacted;
       each.command = Concat("--seed ", ToString(each.seed));  // the whole command has environment variables
     }
-    absl::StrAppendFormat(&out, "  <testcase classname=\"gyre.%s\" name=\"seed %s\" time=\"%.3f\"", XmlText(workload),
-                          ToString(each.seed), each.wall_seconds);
-    if (each.status == ExitStatus::kValid) {
-      out += Concat("/>\n");
-      continue;
-    }
-    if (!each.is_new) {
-      absl::StrAppendFormat(&out, ">\n    <skipped message=\"fails as before: %s\"/>\n  </testcase>\n",
-                            XmlText(each.text));
-      continue;
-    }
-    absl::StrAppendFormat(&out, ">\n    <failure type=\"%s\" message=\"%s\">%s</failure>\n  </testcase>\n",
-                          XmlText(each.group), XmlText(each.text), XmlText(each.command));
+    const JUnitCase::Result result = each.status == ExitStatus::kValid ? kPassed : each.is_new ? kFailed : kSkipped;
+    all.push_back({Concat("seed ", ToString(each.seed)), result,
+                   Concat(each.is_new ? "" : "fails as before: ", each.text), each.group, each.command,
+                   each.wall_seconds});
   }
-  return out + "</testsuite>\n";
+  return JUnitXml(workload, all);
 }
 
 std::string FormatFailure(const SweepOutcome& outcome) {

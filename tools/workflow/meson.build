@@ -1,4 +1,5 @@
 workflow_lib = static_library('workflow',
+  'command_search.cc',
   'coverage_file.cc', 'failed_test_alone.cc', 'known_failures.cc', 'named_tests.cc', 'needed_assumptions.cc', 'needed_inputs.cc', 'pack_run.cc',
   'pause_cause.cc', 'record_fix.cc', 'replay.cc', 'replay_seeds.cc', 'report_runs.cc', 'resolved_sweep.cc', 'save.cc',
   'saved_test.cc', 'scenario.cc', 'shareable_seed.cc', 'shrink.cc', 'single_run.cc', 'stored_run.cc',

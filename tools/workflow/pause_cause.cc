@@ -6,8 +6,11 @@
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/plural.h"
+#include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/explain/search_text.h"
+#include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/pause_story.h"
 #include "tools/explain/told_run.h"
 #include "tools/run/run_files.h"
 #include "tools/search/passes.h"
@@ -84,6 +87,22 @@ absl::StatusOr<StoredCause> FindPauseCause(const RunConfig& config, const PauseC
                      shrinker.size().pauses + MachineOf(shrinker.trial()).size(),
                      found->smallest,
                      warning};
+}
+
+absl::Status PrintPauseCause(const absl::StatusOr<StoredCause>& found, const std::string& store,
+                             const Console& console) {
+  if (!found.ok()) return found.status();
+  const CauseWords words = InWords(found->cause);
+  console.Print(DelaySentence(*found->cause.pauses, "\n"));
+  console.Print(Concat(Painted(Paint::kStrong, words.why, console.colour), "\n", words.evidence, found->warning));
+  if (!found->run.ok()) return found->run.status();
+  if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
+    const char* const what = HasNode(found->smallest, &NodeTraits::creates_containers) ? "delays" : "pauses";
+    console.Print(Concat("\nReplay with no other ", what, ":  ", ProgramName(), " replay",
+                         RunArgument(store, *found->run), "\n"));
+  }
+  console.Print(found->advice + found->alone);
+  return absl::OkStatus();
 }
 
 }  // namespace gyre

@@ -34,4 +34,8 @@ struct StoredCause {
 absl::StatusOr<StoredCause> FindPauseCause(const RunConfig& config, const PauseCauseRequest& request,
                                            const Console& console);
 
+// Returns the error of `found`, or of storing its run.
+absl::Status PrintPauseCause(const absl::StatusOr<StoredCause>& found, const std::string& store,
+                             const Console& console);
+
 }  // namespace gyre

@@ -64,6 +64,8 @@ cpp.check_header('doctest/doctest.h', required: not meson.is_subproject())
 doctest = declare_dependency()
 # Used as headers alone, which its file for pkg-config would turn off.
 cpp.check_header('toml++/toml.h', required: true)
+# Headers alone, with no file for pkg-config. The checked functions throw, which hot code cannot.
+cpp.check_header('utf8cpp/utf8/unchecked.h', required: true)
 threads = dependency('threads')
 if not cpp.links('int main() {}', args: '-static', name: 'a static program')
   error('The init program of containers needs the static libraries of libc and libstdc++.')
@@ -146,7 +148,6 @@ custom_target('bash_completion', output: 'gyre.bash', command: [gyre, 'completio
 install_subdir('workloads/adapters', install_dir: get_option('datadir') / 'gyre/systems', strip_directory: true,
   exclude_directories: '__pycache__')
 install_data('tools/install-packages', install_dir: get_option('datadir') / 'gyre/systems')
-install_data('tools/containers/make_image.py', install_dir: get_option('datadir') / 'gyre')
 meson.add_install_script('tools/release/install-manual', get_option('datadir'))
 meson.add_postconf_script('tools/compile/configure-default-targets', 'gyre', 'gyre.1', 'gyre.bash')
 subdir('tests')

@@ -12,15 +12,6 @@ bool Failed(const History& history, uint32_t i) {
   return history.pair(i) != History::kNone && history[history.pair(i)].type == OpType::kFail;
 }
 
-Verdict BeyondRange(uint32_t position) {
-  Verdict verdict;
-  verdict.valid = Validity::kUnknown;
-  verdict.details = Json::ObjectOf(
-      {{"valid?", ToJson(verdict.valid)},
-       {"error", Concat("the sum of the additions overflows 64 bits at op ", position)}});
-  return verdict;
-}
-
 }  // namespace
 
 Verdict CheckCounter(const History& history, const CheckOptions&) {
@@ -35,7 +26,9 @@ Verdict CheckCounter(const History& history, const CheckOptions&) {
     const bool invokes = op.type == OpType::kInvoke;
     if (op.f == add && (invokes || op.type == OpType::kOk)) {
       int64_t& sum = invokes ? greatest : least;
-      if (op.value.is_int() && __builtin_add_overflow(sum, op.value.AsInt(), &sum)) return BeyondRange(i);
+      if (op.value.is_int() && __builtin_add_overflow(sum, op.value.AsInt(), &sum)) {
+        return NotCheckable(Concat("the sum of the additions overflows 64 bits at op ", i));
+      }
     } else if (op.f == read && invokes) {
       least_when_invoked[i] = least;
     } else if (op.f == read && op.type == OpType::kOk) {

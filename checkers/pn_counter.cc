@@ -173,12 +173,8 @@ std::optional<Anomaly> FirstImpossibleRead(const History& history) {
 
 Verdict CheckPnCounter(const History& history, const CheckOptions& options) {
   const Scan scan = ScanCounter(history);
+  if (!scan.trouble.empty()) return NotCheckable(scan.trouble);
   Verdict verdict;
-  if (!scan.trouble.empty()) {
-    verdict.valid = Validity::kUnknown;
-    verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"error", scan.trouble}});
-    return verdict;
-  }
   Json::Array errors, reads;
   for (const uint32_t i : scan.final_reads) {
     reads.push_back(history[i].value);

@@ -22,6 +22,13 @@ Json ToJson(Validity validity) {
   CHECK(false);
 }
 
+Verdict NotCheckable(std::string_view error) {
+  Verdict verdict;
+  verdict.valid = Validity::kUnknown;
+  verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"error", error}});
+  return verdict;
+}
+
 void Settle(Verdict* verdict) {
   if (verdict->valid == Validity::kValid && verdict->answers == 0) verdict->valid = Validity::kUnknown;
   if (verdict->valid != Validity::kUnknown) {

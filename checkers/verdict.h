@@ -37,6 +37,9 @@ struct Verdict {
   std::string missing = "no operation returned a result";
 };
 
+// An unknown verdict, with the reason.
+Verdict NotCheckable(std::string_view error);
+
 // A valid verdict that rests on no answer becomes unknown. An unknown verdict gets its reason as "error" in its
 // details, unless it has a doubt. Checkers leave this to their callers, as the reference implementation calls such
 // histories valid.

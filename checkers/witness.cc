@@ -5,6 +5,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/float64.h"
+#include "sim/base/utf8.h"
 #include "sim/history/message.h"
 
 namespace gyre {
@@ -71,9 +72,7 @@ std::vector<NamedOperation> OperationsOf(const Json& witness) {
 
 std::string Quoted(const Json& value, size_t most_bytes) {
   std::string text = value.Dump();
-  if (text.size() <= most_bytes) return text;
-  while (most_bytes > 0 && (static_cast<unsigned char>(text[most_bytes]) & 0xc0) == 0x80) --most_bytes;
-  return Concat(text.substr(0, most_bytes), "...");
+  return text.size() <= most_bytes ? text : Concat(Utf8Prefix(text, most_bytes), "...");
 }
 
 bool SaysAbsent(const Op& end) {

@@ -62,12 +62,8 @@ void FindFork(const History& history, std::vector<GroupRead>& reads, ReadTally* 
 }
 
 Verdict KeyWrittenTwice(const Json& key) {
-  Verdict verdict;
-  verdict.valid = Validity::kUnknown;
-  verdict.details = Json::ObjectOf(
-      {{"valid?", ToJson(verdict.valid)},
-       {"error", Concat("key ", Quoted(key), " is written twice, so reads do not show an order; try -w rw-register")}});
-  return verdict;
+  return NotCheckable(
+      Concat("key ", Quoted(key), " is written twice, so reads do not show an order; try -w rw-register"));
 }
 
 // The comments of one key.

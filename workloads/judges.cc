@@ -53,10 +53,9 @@ absl::StatusOr<Verdict> JudgeLinearSet(const Judge&, const History& history, con
 }
 
 bool IsPlainPut(const Json* request) {
-  const Json* txn = request == nullptr ? nullptr : request->Find("Txn");
-  const Json* steps = txn == nullptr || txn->Find("Conditions") != nullptr ? nullptr : txn->Find("OperationsOnSuccess");
-  return steps != nullptr && steps->is_array() && !steps->AsArray().empty() &&
-         steps->AsArray()[0].Find("Put") != nullptr;
+  if (request == nullptr || request->Field("Txn").Find("Conditions") != nullptr) return false;
+  const Json::Array& steps = request->Field("Txn").ArrayField("OperationsOnSuccess");
+  return !steps.empty() && steps[0].Find("Put") != nullptr;
 }
 
 // Convicts only a store that is known to have begun empty, as etcd's tests do: by a read at revision 1 or, up to etcd

@@ -338,7 +338,7 @@ TrialSettings TrialSettingsOf(const ProgramLoad& load) {
 uint64_t SeededDraw(uint64_t seed, uint64_t index, uint64_t position, const Json& question) {
   Draw draw(seed, kDrawKind, KeyOfDraw(index, position));
   const uint64_t bound = *BoundOfDraw(question);
-  const bool is_mixed = question.Find("mix") != nullptr && *question.Find("mix") == Json(true);
+  const bool is_mixed = question.Field("mix") == Json(true);
   return is_mixed ? MixedChoice(seed, position, bound, draw) : draw.Below(bound);
 }
 

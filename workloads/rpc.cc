@@ -229,7 +229,7 @@ const BodyShape& ErrorShape() {
 }
 
 bool IsErrorReply(const Json& reply) {
-  return reply.Find("type") != nullptr && *reply.Find("type") == Json(ErrorShape().type);
+  return reply.Field("type") == Json(ErrorShape().type);
 }
 
 ReplyFault MakeFault(const RpcShape& rpc, const char* kind, Json misfit, const Json& request, const Json& reply,

@@ -295,10 +295,7 @@ Verdict CheckKafka(const History& history, const CheckOptions& options, const Ka
   return CheckAroundFinalReads(history, [&](const History& part) {
     KafkaHistory read = ReadKafkaHistory(part);
     if (read.unreadable.empty()) return Judgement(part, options, kafka, std::move(read)).Run();
-    Verdict verdict;
-    verdict.valid = Validity::kUnknown;
-    verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"error", std::move(read.unreadable)}});
-    return verdict;
+    return NotCheckable(read.unreadable);
   });
 }
 

@@ -45,9 +45,7 @@ Json MopIndex(const Op& op, std::string_view f, const std::string& key, const Js
       if ((pair ? mop[2].AsArray()[1] : mop[2]) == value) return static_cast<int64_t>(i);
       continue;
     }
-    const Json* polled = mop[1].Find(key);
-    if (polled == nullptr || !polled->is_array()) continue;
-    for (const Json& pair : polled->AsArray()) {
+    for (const Json& pair : mop[1].ArrayField(key)) {
       if (pair.AsArray()[1] == value) return static_cast<int64_t>(i);
     }
   }

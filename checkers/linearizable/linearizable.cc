@@ -287,9 +287,7 @@ Anomaly Check::Explain(const LinearOutcome& outcome) const {
 }
 
 Verdict Check::Unreadable(const absl::Status& status) const {
-  Verdict verdict;
-  verdict.valid = Validity::kUnknown;
-  verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"error", ToStd(status.message())}});
+  Verdict verdict = NotCheckable(ToStd(status.message()));
   verdict.anomalies.push_back({"not-of-the-model", Json::ObjectOf({{"error", ToStd(status.message())}})});
   return verdict;
 }

@@ -21,7 +21,7 @@
 namespace gyre {
 
 struct LinearizableOptions {
-  std::string model = "cas-register";  // one of LinearModels()
+  std::string model = "cas-register";  // a name for FindLinearModel
   ModelOptions object = {};
   // Values are [key, value], as jepsen.independent has them. Operations whose values are not go to every key.
   bool split_keys = false;

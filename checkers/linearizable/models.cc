@@ -248,8 +248,6 @@ std::vector<Json> LinearModel::Replay(absl::Span<const uint32_t> kinds, size_t l
   return states;
 }
 
-absl::Span<const LinearModelRow> LinearModels() { return kModels; }
-
 const LinearModelRow* FindLinearModel(std::string_view name) {
   for (const LinearModelRow& row : kModels) {
     if (name == row.name) return &row;

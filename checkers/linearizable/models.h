@@ -80,8 +80,6 @@ struct LinearModelRow {
   std::unique_ptr<LinearModel> (*make)(const ModelOptions& options);
 };
 
-// Alphabetical.
-absl::Span<const LinearModelRow> LinearModels();
 // nullptr when there is none of that name.
 const LinearModelRow* FindLinearModel(std::string_view name);
 

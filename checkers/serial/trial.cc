@@ -16,10 +16,9 @@ constexpr size_t kPlaceOfMode = 8;
 constexpr size_t kTrialKeyLength = 11;
 
 SerialTrial TrialOfMarker(const Op& op, uint32_t position) {
-  const Json* prefix = op.value.Find("prefix");
   return {.kind = std::string(op.f.text()),
           .marker = position,
-          .prefix = prefix != nullptr && prefix->is_array() ? prefix->AsArray().size() : 0,
+          .prefix = op.value.ArrayField("prefix").size(),
           .is_symmetric = op.value.Find("b") == nullptr};
 }
 

@@ -45,7 +45,6 @@ class TxnGraph {
 
   uint32_t txns() const { return txns_; }
   uint32_t vertices() const { return vertices_; }
-  size_t edge_count() const { return edges_.size(); }
   // No edges yet.
   bool empty() const { return edges_.empty(); }
 

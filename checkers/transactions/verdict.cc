@@ -91,11 +91,4 @@ ClientOrder OrderThatMatters(const IsolationOptions& options) {
   return order;
 }
 
-Verdict NotCheckable(std::string_view error) {
-  Verdict verdict;
-  verdict.valid = Validity::kUnknown;
-  verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"error", error}});
-  return verdict;
-}
-
 }  // namespace gyre

@@ -65,7 +65,4 @@ inline constexpr char kEmptyGraph[] = "empty-transaction-graph";
 enum class ClientOrder : uint8_t { kNone, kProcess, kRealtime };
 ClientOrder OrderThatMatters(const IsolationOptions& options);
 
-// A verdict of unknown, with the reason.
-Verdict NotCheckable(std::string_view error);
-
 }  // namespace gyre

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <cstdio>
 #include <cstring>
 
@@ -14,59 +15,28 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/scoped_fd.h"
 
 namespace gyre {
 namespace {
 
 constexpr size_t kBufferSize = 64 << 10;
 
-// Closes its descriptor at the end of the scope.
-class OpenFile {
- public:
-  explicit OpenFile(int fd) : fd_(fd) {}
-  ~OpenFile() {
-    if (fd_ >= 0) close(fd_);
-  }
-  OpenFile(const OpenFile&) = delete;
-  OpenFile& operator=(const OpenFile&) = delete;
-  int fd() const { return fd_; }
-
- private:
-  const int fd_;
-};
-
-int OpenRetrying(const char* path, int flags) {
-  int fd;
-  do {
-    fd = open(path, flags | O_CLOEXEC, 0666);
-  } while (fd < 0 && errno == EINTR);
-  return fd;
-}
+int OpenRetrying(const char* path, int flags) { return TEMP_FAILURE_RETRY(open(path, flags | O_CLOEXEC, 0666)); }
 
 // Calls `take` with each piece of the file.
 template <typename Take>
 absl::Status ReadPieces(const std::string& path, Take take) {
-  const OpenFile file(OpenRetrying(path.c_str(), O_RDONLY));
-  if (file.fd() < 0) return FileError("open", path, errno);
+  const ScopedFd file(OpenRetrying(path.c_str(), O_RDONLY));
+  if (!file.valid()) return FileError("open", path, errno);
   std::string buffer(kBufferSize, '\0');
   for (;;) {
-    const ssize_t size = read(file.fd(), buffer.data(), buffer.size());
+    const ssize_t size = read(file.get(), buffer.data(), buffer.size());
     if (size < 0 && errno == EINTR) continue;
     if (size < 0) return FileError("read", path, errno);
     if (size == 0) return absl::OkStatus();
     take(std::string_view(buffer).substr(0, static_cast<size_t>(size)));
   }
-}
-
-// Zero, or the errno of the write that failed.
-int WriteAll(int fd, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t size = write(fd, bytes.data(), bytes.size());
-    if (size < 0 && errno == EINTR) continue;
-    if (size < 0) return errno;
-    bytes.remove_prefix(static_cast<size_t>(size));
-  }
-  return 0;
 }
 
 bool IsExecutableFile(const std::string& path) {
@@ -100,13 +70,29 @@ absl::StatusOr<std::string> ReadFile(const std::string& path) {
   return bytes;
 }
 
+int WriteAll(int fd, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t size = write(fd, bytes.data(), bytes.size());
+    if (size < 0 && errno == EINTR) continue;
+    if (size < 0) return errno;
+    bytes.remove_prefix(static_cast<size_t>(size));
+  }
+  return 0;
+}
+
+std::string LinkTarget(const std::string& path, int directory) {
+  char target[PATH_MAX];
+  const ssize_t size = readlinkat(directory, path.c_str(), target, sizeof target);
+  return size < 0 ? "" : std::string(target, static_cast<size_t>(size));
+}
+
 absl::Status WriteFileAtomically(const std::string& path, std::string_view bytes) {
   const std::string temporary = Concat(path, ".new-", getpid());
   int error = 0;
   {
-    const OpenFile file(OpenRetrying(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC));
-    if (file.fd() < 0) return FileError("write", path, errno);
-    error = WriteAll(file.fd(), bytes);
+    const ScopedFd file(OpenRetrying(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC));
+    if (!file.valid()) return FileError("write", path, errno);
+    error = WriteAll(file.get(), bytes);
   }
   if (error == 0 && rename(temporary.c_str(), path.c_str()) != 0) error = errno;
   if (error == 0) return absl::OkStatus();

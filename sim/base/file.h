@@ -2,6 +2,8 @@
 // Functions may be called from any thread; an AppendFile belongs to one.
 #pragma once
 
+#include <fcntl.h>
+
 #include <memory>
 #include <string>
 #include <string_view>
@@ -17,6 +19,12 @@ namespace gyre {
 absl::Status FileError(std::string_view action, std::string_view path, int error_number);
 
 absl::StatusOr<std::string> ReadFile(const std::string& path);
+
+// Returns 0, or the errno of the write that failed.
+int WriteAll(int fd, std::string_view bytes);
+
+// As readlinkat(2). Empty on an error.
+std::string LinkTarget(const std::string& path, int directory = AT_FDCWD);
 
 // Readers see the old content or the new, never a part: written under a temporary name beside it, then renamed.
 // Not synced: it protects from a killed process, not from a power failure.

@@ -441,6 +441,37 @@ Json* Json::FindMember(std::string_view name) const {
 
 const Json* Json::Find(std::string_view name) const { return FindMember(name); }
 
+const Json& Json::Field(std::string_view name) const {
+  static const Json* const null = new Json;
+  const Json* found = FindMember(name);
+  return found == nullptr ? *null : *found;
+}
+
+const std::string& Json::StringField(std::string_view name) const {
+  static const std::string* const empty = new std::string;
+  const Json& field = Field(name);
+  return field.is_string() ? *field.string_ : *empty;
+}
+
+const Json::Array& Json::ArrayField(std::string_view name) const {
+  static const Array* const empty = new Array;
+  const Json& field = Field(name);
+  return field.is_array() ? *field.array_ : *empty;
+}
+
+std::vector<std::string> Json::StringsField(std::string_view name) const {
+  std::vector<std::string> strings;
+  for (const Json& each : ArrayField(name)) {
+    if (each.is_string()) strings.push_back(*each.string_);
+  }
+  return strings;
+}
+
+int64_t Json::IntField(std::string_view name, int64_t otherwise) const {
+  const Json& field = Field(name);
+  return field.is_int() ? field.int_ : otherwise;
+}
+
 Json Json::Take(std::string_view name) {
   Json* found = FindMember(name);
   CHECK(found != nullptr);

@@ -78,6 +78,12 @@ class Json {
 
   // The member of that name, nullptr when there is none or this is no object. The last of equal names counts.
   const Json* Find(std::string_view name) const;
+  // For lenient readers. A member that is missing or of another kind counts as null, empty or `otherwise`.
+  const Json& Field(std::string_view name) const;
+  const std::string& StringField(std::string_view name) const;
+  const Array& ArrayField(std::string_view name) const;
+  std::vector<std::string> StringsField(std::string_view name) const;  // the strings of an array
+  int64_t IntField(std::string_view name, int64_t otherwise = 0) const;
   // Moves the value of the member of that name out. REQUIRES: there is one.
   Json Take(std::string_view name);
   // Sets or replaces a member. REQUIRES: an object.

@@ -1,18 +1,18 @@
 #include "sim/base/mounts.h"
 
-#include <fstream>
-#include <vector>
+#include <mntent.h>
 
-#include "absl/strings/str_replace.h"
-#include "absl/strings/str_split.h"
+#include <climits>
+#include <memory>
 
 namespace gyre {
 
 bool HasMountBelow(const std::string& directory) {
-  std::ifstream mounts("/proc/self/mounts");
-  for (std::string line; std::getline(mounts, line);) {
-    const std::vector<std::string> fields = absl::StrSplit(line, ' ');
-    if (fields.size() > 1 && absl::StrReplaceAll(fields[1], {{"\\040", " "}}).starts_with(directory + "/")) return true;
+  const std::unique_ptr<FILE, int (*)(FILE*)> mounts(setmntent("/proc/self/mounts", "r"), endmntent);
+  mntent mount;
+  char line[4 * PATH_MAX];
+  while (mounts != nullptr && getmntent_r(mounts.get(), &mount, line, sizeof line) != nullptr) {
+    if (std::string_view(mount.mnt_dir).starts_with(directory + "/")) return true;
   }
   return false;
 }

@@ -1,4 +1,4 @@
-// Reads text files with a byte-order mark, in UTF-16, or with any system's line endings. Any thread.
+// Reads UTF-8 text files, also with a byte-order mark or with any system's line endings. Any thread.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace gyre {
 
-// Converts to UTF-8 without byte-order marks, with "\n" line endings. Keeps invalid bytes, which logs can have.
+// Drops a byte-order mark, and makes each line end with "\n". Keeps invalid bytes, which logs can have.
 std::string NormalizeText(std::string bytes);
 
-// Errors name the file's binary format, or the location of the first invalid byte: "line 3 has a byte that ...".
+// The error names the line of the first zero byte or invalid byte: "line 3 is not UTF-8 text; ...".
 absl::Status CheckText(std::string_view text);
 
 // Normalizes and checks.

@@ -1,7 +1,10 @@
 #include "sim/base/utf8.h"
 
-#include <cstdint>
+#include <utf8cpp/utf8/unchecked.h>
+
+#include <algorithm>
 #include <cstring>
+#include <iterator>
 
 namespace gyre {
 namespace {
@@ -25,55 +28,37 @@ uint64_t WordAt(std::string_view text, size_t at) {
   return word;
 }
 
+// utfcpp counts and steps back only in valid text, and nodes write anything.
+bool StartsCharacter(char byte) { return (byte & 0xc0) != 0x80; }
+
 }  // namespace
 
 size_t Utf8SequenceLength(std::string_view text) {
-  const auto byte = [&](size_t i) { return i < text.size() ? static_cast<unsigned char>(text[i]) : 0u; };
-  const auto continues = [&](size_t i) { return (byte(i) & 0xc0) == 0x80; };
-  const unsigned first = byte(0);
-  if (text.empty()) return 0;
-  if (first < 0x80) return 1;
-  if (first < 0xc2) return 0;  // a continuation, or an overlong form of ASCII
-  if (first < 0xe0) return continues(1) ? 2 : 0;
-  if (first < 0xf0) {
-    const bool overlong = first == 0xe0 && byte(1) < 0xa0;
-    const bool surrogate = first == 0xed && byte(1) >= 0xa0;
-    return continues(1) && continues(2) && !overlong && !surrogate ? 3 : 0;
+  for (size_t size = 1; size <= std::min<size_t>(text.size(), 4); ++size) {
+    if (utf8::is_valid(text.begin(), text.begin() + size)) return size;
   }
-  if (first > 0xf4) return 0;
-  const bool overlong = first == 0xf0 && byte(1) < 0x90;
-  const bool too_large = first == 0xf4 && byte(1) >= 0x90;
-  return continues(1) && continues(2) && continues(3) && !overlong && !too_large ? 4 : 0;
+  return 0;
 }
 
 size_t FirstInvalidUtf8(std::string_view text) {
-  size_t i = 0;
-  while (i < text.size()) {
-    const size_t length = Utf8SequenceLength(text.substr(i));
-    if (length == 0) break;
-    i += length;
-  }
-  return i;
+  return static_cast<size_t>(utf8::find_invalid(text.begin(), text.end()) - text.begin());
 }
 
-void AppendUtf8(uint32_t rune, std::string* out) {
-  const auto put = [out](uint32_t byte) { *out += static_cast<char>(byte); };
-  const auto put_tail = [&](int shift) { put(0x80 | ((rune >> shift) & 0x3f)); };
-  if (rune < 0x80) {
-    put(rune);
-  } else if (rune < 0x800) {
-    put(0xc0 | (rune >> 6));
-    put_tail(0);
-  } else if (rune < 0x10000) {
-    put(0xe0 | (rune >> 12));
-    put_tail(6);
-    put_tail(0);
-  } else {
-    put(0xf0 | (rune >> 18));
-    put_tail(12);
-    put_tail(6);
-    put_tail(0);
-  }
+void AppendUtf8(uint32_t rune, std::string* out) { utf8::unchecked::append(rune, std::back_inserter(*out)); }
+
+std::string Utf8Of(std::u16string_view units) {
+  // After the first half of a surrogate pair, utfcpp 3 reads the second half even beyond the end.
+  while (!units.empty() && (units.back() & 0xfc00) == 0xd800) units.remove_suffix(1);
+  std::string text;
+  utf8::unchecked::utf16to8(units.begin(), units.end(), std::back_inserter(text));
+  return text;
+}
+
+size_t WidthOf(std::string_view text) { return static_cast<size_t>(std::ranges::count_if(text, StartsCharacter)); }
+
+std::string_view Utf8Prefix(std::string_view text, size_t max_bytes) {
+  while (max_bytes > 0 && max_bytes < text.size() && !StartsCharacter(text[max_bytes])) --max_bytes;
+  return text.substr(0, max_bytes);
 }
 
 size_t PlainPrefix(std::string_view text) {

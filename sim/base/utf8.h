@@ -1,4 +1,4 @@
-// UTF-8: where a text stops being it, and how much of it is plain. Pure functions, any thread. Sizes are in bytes.
+// Validates, encodes, measures and cuts UTF-8. Texts may be invalid. Pure functions, any thread. Sizes are in bytes.
 #pragma once
 
 #include <cstddef>
@@ -16,6 +16,13 @@ size_t Utf8SequenceLength(std::string_view text);
 size_t FirstInvalidUtf8(std::string_view text);
 
 void AppendUtf8(uint32_t rune, std::string* out);
+std::string Utf8Of(std::u16string_view units);
+
+// The number of characters.
+size_t WidthOf(std::string_view text);
+
+// The longest prefix of at most `max_bytes` that does not split a character.
+std::string_view Utf8Prefix(std::string_view text, size_t max_bytes);
 
 // How many bytes at the start of `text` stand for themselves in a string literal of JSON or EDN: printable ASCII but
 // '"' and '\\'. A quick look: it may stop early, at bytes that do too.

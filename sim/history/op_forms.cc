@@ -77,11 +77,8 @@ absl::Status FillFromJson(const Json& json, Op* op) {
     if (!f->is_string()) return absl::InvalidArgumentError("\"f\" must be a string");
     op->f = Atom(f->AsString());
   }
-  op->recovery = json.Find("recovery") != nullptr && *json.Find("recovery") == Json(true);
-  for (const char* name : {"final", "final?"}) {
-    const Json* final = json.Find(name);
-    op->final = op->final || (final != nullptr && *final == Json(true));
-  }
+  op->recovery = json.Field("recovery") == Json(true);
+  op->final = op->final || json.Field("final") == Json(true) || json.Field("final?") == Json(true);
   if (const Json* value = json.Find("value")) op->value = *value;
   if (const Json* key = json.Find("key")) op->value = Json(Json::Array{*key, std::move(op->value)});
   if (const Json* error = json.Find("error")) op->error = *error;

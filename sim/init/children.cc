@@ -15,6 +15,8 @@
 #include <cstring>
 #include <utility>
 
+#include "sim/base/utf8.h"
+
 namespace gyre {
 namespace {
 
@@ -56,24 +58,6 @@ namespace {
   execvp(program, words.data());
   std::fprintf(stderr, "gyre: cannot run %s: %s\n", program, std::strerror(errno));
   _exit(errno == ENOENT ? orders.status_if_missing : 126);
-}
-
-// The length of the UTF-8 character that begins there; 0 if none does.
-size_t CharacterAt(const std::string& text, size_t at) {
-  const auto byte = [&](size_t i) { return i < text.size() ? static_cast<unsigned char>(text[i]) : 0u; };
-  const unsigned first = byte(at);
-  size_t length = 0;
-  if (first < 0x80) length = 1;
-  if (first >= 0xc2 && first < 0xe0) length = 2;
-  if (first >= 0xe0 && first < 0xf0) length = 3;
-  if (first >= 0xf0 && first < 0xf5) length = 4;
-  for (size_t i = 1; i < length; ++i) {
-    if ((byte(at + i) & 0xc0) != 0x80) return 0;
-  }
-  const unsigned second = byte(at + 1);
-  const bool is_odd = (first == 0xe0 && second < 0xa0) || (first == 0xed && second > 0x9f) ||
-                      (first == 0xf0 && second < 0x90) || (first == 0xf4 && second > 0x8f);
-  return is_odd ? 0 : length;
 }
 
 }  // namespace
@@ -149,7 +133,7 @@ std::string Command::Printed(size_t bytes) const {
   while (end > begin && printed_[end - 1] == '\n') --end;
   std::string text;
   for (size_t at = begin; at < end;) {
-    const size_t length = CharacterAt(printed_, at);
+    const size_t length = Utf8SequenceLength(std::string_view(printed_).substr(at));
     const char byte = printed_[at];
     if (length == 0) {
       text += "\\ufffd";

@@ -6,10 +6,10 @@ foreach argument : get_option('cpp_args')
   endif
 endforeach
 
-# The first program of every container, which the host carries along. It depends on nothing, so that it is small and runs
-# in any image.
+# The first program of every container, which the host carries along. It links no library of gyre, so that it is small and
+# runs in any image.
 container_init = executable('gyre-init', 'children.cc', 'fault_command.cc', 'file_copy.cc', 'main.cc', 'orders.cc',
-  'runtime.cc', 'stop_faults.cc',
+  'runtime.cc', 'stop_faults.cc', '../base/utf8.cc',
   include_directories: root, override_options: separate_files + ['optimization=s'],
   cpp_args: ['-fno-exceptions', '-fno-rtti', '-ffunction-sections', '-fno-sanitize=all'],
   link_args: ['-static', '-s', '-Wl,--gc-sections', '-fno-sanitize=all'])

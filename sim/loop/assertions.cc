@@ -29,19 +29,9 @@ constexpr AssertionKind kKinds[] = {
     {"reachability", false, "unreachable", false, true},
 };
 
-std::string TextOf(const Json& object, std::string_view name) {
-  const Json* member = object.Find(name);
-  return member != nullptr && member->is_string() ? member->AsString() : "";
-}
-
-bool FlagOf(const Json& object, std::string_view name, bool otherwise) {
-  const Json* member = object.Find(name);
-  return member != nullptr && member->is_bool() ? member->AsBool() : otherwise;
-}
-
 const AssertionKind* KindOf(const Json& assertion) {
-  const std::string type = TextOf(assertion, "assert_type");
-  const bool must_hit = FlagOf(assertion, "must_hit", true);
+  const std::string& type = assertion.StringField("assert_type");
+  const bool must_hit = assertion.Field("must_hit") != Json(false);
   const auto found = std::find_if(std::begin(kKinds), std::end(kKinds), [&](const AssertionKind& kind) {
     return kind.type == type && kind.must_hit == must_hit;
   });
@@ -50,18 +40,15 @@ const AssertionKind* KindOf(const Json& assertion) {
 
 // "raft.py:120"
 std::string PlaceOf(const Json& assertion) {
-  const Json* location = assertion.Find("location");
-  if (location == nullptr) return "";
-  const std::string file = TextOf(*location, "file");
-  const Json* line = location->Find("begin_line");
-  if (file.empty() || line == nullptr || !line->is_int() || line->AsInt() <= 0) return file;
-  return Concat(file.substr(file.rfind('/') + 1), ":", line->AsInt());
+  const std::string& file = assertion.Field("location").StringField("file");
+  const int64_t line = assertion.Field("location").IntField("begin_line");
+  return file.empty() || line <= 0 ? file : Concat(file.substr(file.rfind('/') + 1), ":", line);
 }
 
 // Programs may leave the message empty: then the SDK's id or the place tells one assertion from another.
 std::string MessageOf(const Json& assertion) {
-  std::string message = TextOf(assertion, "message");
-  if (message.empty()) message = TextOf(assertion, "id");
+  std::string message = assertion.StringField("message");
+  if (message.empty()) message = assertion.StringField("id");
   return message.empty() ? PlaceOf(assertion) : message;
 }
 
@@ -78,15 +65,14 @@ const char* WhyUnclear(const Json& assertion) {
 
 // Whether an assertion that cannot be judged may have failed.
 bool MayHaveFailed(const Json& assertion) {
-  return FlagOf(assertion, "hit", true) && !FlagOf(assertion, "condition", false);
+  return assertion.Field("hit") != Json(false) && assertion.Field("condition") != Json(true);
 }
 
 bool HasSetupComplete(std::string_view lines) {
   if (lines.find("antithesis_setup") == std::string_view::npos) return false;
   for (const absl::string_view line : absl::StrSplit(ToAbsl(lines), '\n')) {
     const absl::StatusOr<Json> event = ParseJson(ToStd(line));
-    const Json* setup = event.ok() ? event->Find("antithesis_setup") : nullptr;
-    if (setup != nullptr && TextOf(*setup, "status") == "complete") return true;
+    if (event.ok() && event->Field("antithesis_setup").StringField("status") == "complete") return true;
   }
   return false;
 }
@@ -150,13 +136,13 @@ void Assertions::ReadLine(uint32_t node, std::string_view line, Instant now) {
 
 // REQUIRES: it has a kind and a message.
 void Assertions::Judge(uint32_t node, const Json& assertion, Instant now) {
-  if (const Json* details = assertion.Find("details"); details && TextOf(assertion, "id") == "restart-policy") {
-    const Json* status = details->Find("status");
-    if (excuses_exit && status != nullptr && status->is_int() && excuses_exit(node, status->AsInt(), now)) return;
+  if (assertion.StringField("id") == "restart-policy") {
+    const Json& status = assertion.Field("details").Field("status");
+    if (excuses_exit && status.is_int() && excuses_exit(node, status.AsInt(), now)) return;
   }
   const AssertionKind& kind = *KindOf(assertion);
-  const bool hit = FlagOf(assertion, "hit", true);  // else it is only announced
-  const bool holds = FlagOf(assertion, "condition", true);
+  const bool hit = assertion.Field("hit") != Json(false);  // else it is only announced
+  const bool holds = assertion.Field("condition") != Json(false);
   const std::string message = MessageOf(assertion);
   AssertionSeen& seen = seen_[Concat(kind.kind, " ", message)];
   if (seen.message.empty()) seen = {std::string(kind.kind), message, PlaceOf(assertion), false};

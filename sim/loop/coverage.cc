@@ -26,39 +26,28 @@ constexpr std::string_view kReactions[] = {"none", "traffic", "log-line", "recov
 
 double InSeconds(Duration time) { return static_cast<double>(time.ns() / 1'000'000) / 1000; }
 
-// The readers below take a missing or malformed field as zero, because these fields only feed summaries.
-const Json& FieldIn(const Json& json, std::string_view name) {
-  static const Json* const none = new Json();
-  return json.Find(name) == nullptr ? *none : *json.Find(name);
-}
-std::string TextIn(const Json& json, std::string_view name) {
-  return FieldIn(json, name).is_string() ? FieldIn(json, name).AsString() : "";
-}
 uint64_t CountIn(const Json& json, std::string_view name) {
-  return FieldIn(json, name).is_int() ? static_cast<uint64_t>(std::max<int64_t>(FieldIn(json, name).AsInt(), 0)) : 0;
+  return static_cast<uint64_t>(std::max<int64_t>(json.IntField(name), 0));
 }
 Duration TimeIn(const Json& json, std::string_view name) {
-  const Json& seconds = FieldIn(json, name);
+  const Json& seconds = json.Field(name);
   if (!seconds.is_number() || seconds.kind() == Json::Kind::kBigInteger) return {};
   return Milliseconds(std::llround(std::clamp(seconds.AsDouble(), 0.0, 1e9) * 1000));
-}
-absl::Span<const Json> ListIn(const Json& json, std::string_view name) {
-  return FieldIn(json, name).is_array() ? absl::MakeConstSpan(FieldIn(json, name).AsArray()) : absl::Span<const Json>();
 }
 
 ServiceSeen ServiceFromJson(const Json& json) {
   ServiceSeen service;
-  service.name = TextIn(json, "name");
+  service.name = json.StringField("name");
   service.replicas = CountIn(json, "replicas");
-  for (const Json& fault : ListIn(json, "faults")) {
+  for (const Json& fault : json.ArrayField("faults")) {
     if (fault.is_string()) service.faults.insert(fault.AsString());
   }
   service.longest_outage = TimeIn(json, "longest_outage_s");
-  service.has_leader = FieldIn(json, "has_leader") == Json(true);
-  const auto* const reaction = std::ranges::find(kReactions, TextIn(json, "reaction"));
+  service.has_leader = json.Field("has_leader") == Json(true);
+  const auto* const reaction = std::ranges::find(kReactions, json.StringField("reaction"));
   if (reaction != std::end(kReactions)) service.reaction = static_cast<Reaction>(reaction - kReactions);
   service.reacted_after = TimeIn(json, "reacted_after_s");
-  service.evidence = TextIn(json, "evidence");
+  service.evidence = json.StringField("evidence");
   return service;
 }
 
@@ -95,26 +84,26 @@ void WriteExercise(const Coverage& coverage, Json* json) {
 }
 
 void ReadExercise(const Json& json, Coverage* coverage) {
-  for (const Json& row : ListIn(json, "outcomes")) {
-    coverage->outcomes.push_back({TextIn(row, "name"), CountIn(row, "ok"), CountIn(row, "failed"),
-                                  CountIn(row, "unknown"), FieldIn(row, "excused") == Json(true),
+  for (const Json& row : json.ArrayField("outcomes")) {
+    coverage->outcomes.push_back({row.StringField("name"), CountIn(row, "ok"), CountIn(row, "failed"),
+                                  CountIn(row, "unknown"), row.Field("excused") == Json(true),
                                   CountIn(row, "unserved")});
   }
-  for (const Json& row : ListIn(json, "services")) coverage->services.push_back(ServiceFromJson(row));
-  coverage->model_lines = ModelLinesFromJson(FieldIn(json, "model_lines"));
-  coverage->outages = ModelLinesFromJson(FieldIn(json, "outages"));
+  for (const Json& row : json.ArrayField("services")) coverage->services.push_back(ServiceFromJson(row));
+  coverage->model_lines = ModelLinesFromJson(json.Field("model_lines"));
+  coverage->outages = ModelLinesFromJson(json.Field("outages"));
   coverage->errors = ErrorsIn(json);
-  for (const Json& row : ListIn(json, "errors"))
-    coverage->error_counts[{TextIn(row, "node"), TextIn(row, "error")}] = CountIn(row, "count");
+  for (const Json& row : json.ArrayField("errors"))
+    coverage->error_counts[{row.StringField("node"), row.StringField("error")}] = CountIn(row, "count");
   coverage->trials = TrialsIn(json);
   coverage->longest_wait = TimeIn(json, "longest_wait_s");
-  for (const Json& row : ListIn(json, "failovers")) {
-    coverage->failovers[TextIn(row, "node")] = {{CountIn(row, "while_dead"), CountIn(row, "served_while_dead")},
+  for (const Json& row : json.ArrayField("failovers")) {
+    coverage->failovers[row.StringField("node")] = {{CountIn(row, "while_dead"), CountIn(row, "served_while_dead")},
                                                 {CountIn(row, "while_silent"), CountIn(row, "served_while_silent")}};
   }
-  const Json& warnings = FieldIn(json, "warnings");
+  const Json& warnings = json.Field("warnings");
   if (!warnings.is_object()) return;
-  for (const auto& warning : warnings.AsObject()) coverage->warnings[warning.first] = TextIn(warnings, warning.first);
+  for (const auto& [name, text] : warnings.AsObject()) coverage->warnings[name] = warnings.StringField(name);
 }
 
 constexpr std::pair<const char*, std::set<std::string> TrialsSeen::*> kListsOfTrials[] = {
@@ -137,11 +126,11 @@ void TrialsSeen::AddTo(Json* object) const {
 
 TrialsSeen TrialsIn(const Json& object) {
   TrialsSeen seen;
-  if (const Json& overlaps = FieldIn(object, "overlaps"); overlaps.is_object()) {
+  if (const Json& overlaps = object.Field("overlaps"); overlaps.is_object()) {
     for (const auto& each : overlaps.AsObject()) seen.overlaps[each.first] = CountIn(overlaps, each.first);
   }
   for (const auto& [name, list] : kListsOfTrials) {
-    for (const Json& item : ListIn(object, name)) (seen.*list).insert(item.is_string() ? item.AsString() : "");
+    for (const Json& item : object.ArrayField(name)) (seen.*list).insert(item.is_string() ? item.AsString() : "");
   }
   return seen;
 }
@@ -165,8 +154,8 @@ Json ToJson(const ErrorCounts& counts) {
 }
 
 ErrorsSeen ErrorsIn(const Json& object) {
-  const Json& json = FieldIn(object, "errors_without_faults");
-  return {CountIn(json, "count"), TextIn(json, "first"), TextIn(json, "logged")};
+  const Json& json = object.Field("errors_without_faults");
+  return {CountIn(json, "count"), json.StringField("first"), json.StringField("logged")};
 }
 
 std::string_view ToString(Reaction reaction) { return kReactions[static_cast<size_t>(reaction)]; }

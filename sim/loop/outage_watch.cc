@@ -8,6 +8,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "sim/base/plain_words.h"
+#include "sim/base/utf8.h"
 #include "sim/faults/active_faults.h"
 #include "sim/faults/crash_point.h"
 #include "sim/faults/fault_names.h"
@@ -39,11 +40,7 @@ size_t FindClaim(absl::string_view line) {
 
 // Skips the timestamp and the fields before the message.
 std::string Quote(const std::string& node, absl::string_view line, size_t from) {
-  absl::string_view text = line.substr(from, kEvidenceBytes);
-  // A cut must not split a UTF-8 sequence.
-  while (from + text.size() < line.size() && !text.empty() && (line[from + text.size()] & 0xc0) == 0x80) {
-    text.remove_suffix(1);
-  }
+  const absl::string_view text = ToAbsl(Utf8Prefix(ToStd(line.substr(from)), kEvidenceBytes));
   return Concat(node, " logged \"", ToStd(absl::StripAsciiWhitespace(text.substr(0, text.find('"')))), "\"");
 }
 

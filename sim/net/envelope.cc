@@ -98,8 +98,7 @@ bool IsPrintedObject(std::string_view text) {
 // Languages may write a request's missing in_reply_to as null or 0.
 bool IsReply(std::string_view body) {
   const absl::StatusOr<Json> json = ParseJson(body);
-  const Json* const in_reply_to = json.ok() ? json->Find("in_reply_to") : nullptr;
-  return in_reply_to != nullptr && in_reply_to->is_int() && in_reply_to->AsInt() > 0;
+  return json.ok() && json->IntField("in_reply_to") > 0;
 }
 
 // The mistake in a line that is no JSON, if it is one that many make.
@@ -292,8 +291,7 @@ void SetRequestBody(const Json& body, uint64_t msg_id, Message* message) {
   text.clear();
   body.AppendTo(text);
   message->content_hash = Hash64(text);
-  const Json* type = body.Find("type");
-  message->SetType(type != nullptr && type->is_string() ? std::string_view(type->AsString()) : std::string_view());
+  message->SetType(std::string_view(body.StringField("type")));
   text.pop_back();
   absl::StrAppend(&text, text.size() > 1 ? "," : "", "\"msg_id\":", msg_id, "}");
 }

@@ -84,8 +84,7 @@ Json KvService::Answer(const std::string& client, const std::string& type, const
       // Programs that only mean to create a key leave it out.
       if (const Json* from = body.Find("from"); from != nullptr) request.from = *from;
       request.value = *body.Find("to");
-      const Json* create = body.Find("create_if_not_exists");
-      request.create = create != nullptr && *create == Json(true);
+      request.create = body.Field("create_if_not_exists") == Json(true);
     }
     return AnswerKv(client, request);
   }

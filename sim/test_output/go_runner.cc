@@ -121,11 +121,6 @@ class GoPackageReader {
   std::map<std::string_view, std::vector<std::string_view>> logs_;
 };
 
-std::string TextOfEvent(const Json& event, std::string_view field) {
-  const Json* value = event.Find(field);
-  return value != nullptr && value->is_string() ? value->AsString() : "";
-}
-
 }  // namespace
 
 TestResults ReadGoTest(Lines lines) {
@@ -161,10 +156,10 @@ TestResults ReadGoJson(Lines lines) {
     const absl::StatusOr<Json> event =
         line.starts_with('{') && Contains(line, "\"Action\":") ? ParseJson(line) : Json();
     if (!event.ok() || !event->is_object()) continue;
-    Package& package = packages[TextOfEvent(*event, "Package")];
-    const std::string test = TextOfEvent(*event, "Test");
-    const std::string output = TextOfEvent(*event, "Output");
-    package.has_failed |= TextOfEvent(*event, "Action") == "fail";
+    Package& package = packages[event->StringField("Package")];
+    const std::string test = event->StringField("Test");
+    const std::string output = event->StringField("Output");
+    package.has_failed |= event->StringField("Action") == "fail";
     if (output.empty() || output.starts_with("FAIL\t")) continue;
     if (std::exchange(package.test, test) != test && IndentOf(output) > 0)
       package.text += Concat("=== NAME ", test, "\n");

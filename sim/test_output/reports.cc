@@ -92,19 +92,14 @@ void AddTestsOfJson(const Json& json, TestResults* results) {
   if (name != nullptr && name->is_string() && status != nullptr) {
     const bool has_failed = *status == Json("failed");
     (has_failed || *status == Json("passed") ? results->list.ran : results->list.skipped).push_back(name->AsString());
-    const Json *runs = json.Find("invocations"), *must_fail = json.Find("failing");
-    if ((runs != nullptr && runs->is_int() && runs->AsInt() > 1) ||
-        (must_fail != nullptr && *must_fail == Json(true))) {
+    if (json.IntField("invocations") > 1 || json.Field("failing") == Json(true)) {
       results->list.tolerated.push_back(name->AsString());
     }
-    const Json* message = json.Find("message");
-    const std::string text = message != nullptr && message->is_string() ? message->AsString() : "";
+    const std::string& text = json.StringField("message");
     if (has_failed) results->failures.push_back(WithMessage(name->AsString(), MessageAt(SplitLines(text), 0)));
   }
   for (const char* field : {"assertionResults", "examples", "testResults"}) {
-    const Json* parts = json.Find(field);
-    if (parts == nullptr || !parts->is_array()) continue;
-    for (const Json& part : parts->AsArray()) AddTestsOfJson(part, results);
+    for (const Json& part : json.ArrayField(field)) AddTestsOfJson(part, results);
   }
 }
 

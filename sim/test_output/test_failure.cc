@@ -1,5 +1,6 @@
 // Every reader sees the whole output, because one command may start several runners. The results add up.
 #include "sim/test_output/test_failure.h"
+#include "sim/base/utf8.h"
 
 #include <algorithm>
 #include <iterator>
@@ -50,16 +51,10 @@ TestFailure ReadScript(Lines lines) {
   return python.has_value() && error.starts_with("AssertionError") ? *python : WithMessage("", error);
 }
 
-// Cuts between two UTF-8 characters.
-void Truncate(std::string* text) {
-  if (text->size() <= kMaxAssertionBytes) return;
-  size_t size = kMaxAssertionBytes;
-  while (size > 0 && (static_cast<unsigned char>((*text)[size]) & 0xc0) == 0x80) --size;
-  text->replace(size, std::string::npos, "...");
-}
-
 TestFailure Truncated(TestFailure failure) {
-  for (std::string* text : {&failure.test, &failure.assertion, &failure.signature, &failure.id}) Truncate(text);
+  for (std::string* text : {&failure.test, &failure.assertion, &failure.signature, &failure.id}) {
+    if (text->size() > kMaxAssertionBytes) *text = Concat(Utf8Prefix(*text, kMaxAssertionBytes), "...");
+  }
   return failure;
 }
 
@@ -190,9 +185,7 @@ Json FailureOfResponse(const Json& response) {
 }
 
 std::string FailureField(const Json& facts, std::string_view field) {
-  const Json* failure = facts.Find("failure");
-  const Json* value = failure == nullptr ? nullptr : failure->Find(field);
-  return value != nullptr && value->is_string() ? value->AsString() : "";
+  return facts.Field("failure").StringField(field);
 }
 
 }  // namespace gyre

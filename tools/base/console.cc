@@ -134,13 +134,14 @@ std::string JoinedLines(std::string_view text) {
   return line;
 }
 
-std::string Shortened(std::string_view text, size_t columns) {
+std::string Shortened(std::string_view text, size_t columns, std::string_view dots) {
+  const size_t dots_width = WidthOf(dots);
   size_t bytes = 0;
   size_t count = 0;
   size_t cut = 0;  // where the dots go if it does not fit
   while (bytes < text.size()) {
-    if (columns >= 3 && count == columns - 3) cut = bytes;
-    if (count == columns) return Concat(text.substr(0, cut), "...");
+    if (count + dots_width == columns) cut = bytes;
+    if (count == columns) return Concat(text.substr(0, cut), dots);
     const size_t length = Utf8SequenceLength(text.substr(bytes));
     bytes += length == 0 ? 1 : length;
     ++count;

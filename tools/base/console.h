@@ -55,7 +55,7 @@ std::string SingleQuoted(std::string_view text);
 // The lines of a text as one, without the space around them.
 std::string JoinedLines(std::string_view text);
 
-// At most `columns` characters (bytes of UTF-8 are not split), the last three dots when something was cut.
-std::string Shortened(std::string_view text, size_t columns);
+// At most `columns` characters (bytes of UTF-8 are not split), which end with `dots` if something was cut.
+std::string Shortened(std::string_view text, size_t columns, std::string_view dots = "...");
 
 }  // namespace gyre

@@ -5,22 +5,12 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/colors.h"
 #include "sim/base/concat.h"
+#include "sim/base/utf8.h"
 
 namespace gyre {
 namespace {
-
-size_t WidthOf(std::string_view text) {
-  size_t width = 0;
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '\x1b') {
-      i = std::min(text.find('m', i), text.size());
-    } else if ((static_cast<unsigned char>(text[i]) & 0xc0) != 0x80) {
-      ++width;
-    }
-  }
-  return width;
-}
 
 bool IsUnit(std::string_view word) {
   constexpr std::string_view kUnits[] = {"s", "ms", "µs", "ns", "B", "kB", "MB", "GB"};
@@ -50,7 +40,7 @@ std::vector<std::string> WordsToWrap(std::string_view text) {
 bool HasCommand(std::string_view line) {
   constexpr std::string_view kCommands[] = {"bisect", "check",   "diff",   "doc",   "doctor", "explain", "help",
                                             "images", "journal", "merge",  "new",   "plot",   "replay",  "run",
-                                            "save",   "serve",   "shrink", "sweep", "test",   "zoo"};
+                                            "save",   "serve",   "shrink", "sweep", "test"};
   constexpr std::string_view kName = "gyre ";
   for (size_t at = line.find(kName); at != std::string_view::npos; at = line.find(kName, at + 1)) {
     const std::string_view rest = line.substr(at + kName.size());
@@ -81,12 +71,12 @@ std::string WrapLine(std::string_view line, size_t columns, bool is_terminal) {
 }  // namespace
 
 std::string Hanging(std::string_view label, std::string_view text, size_t columns) {
-  const size_t indent = WidthOf(label);
+  const size_t indent = WidthOf(WithoutColors(label));
   std::string out(label);
   size_t column = indent;
   bool is_first = true;
   for (const std::string& word : WordsToWrap(text)) {
-    const size_t width = WidthOf(word);
+    const size_t width = WidthOf(WithoutColors(word));
     if (!is_first && column + 1 + width > columns) {
       out.append("\n").append(indent, ' ');
       column = indent;

@@ -20,17 +20,6 @@
 namespace gyre {
 namespace {
 
-Verdict NotJudged(std::string_view why) {
-  Verdict verdict;
-  verdict.valid = Validity::kUnknown;
-  verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"error", why}});
-  return verdict;
-}
-
-bool Says(const Json& opts, std::string_view name, const Json& value) {
-  return opts.Find(name) != nullptr && *opts.Find(name) == value;
-}
-
 // Renames get, put and set to a register's operations, except in a kv history, whose values are all strings.
 void RenameToRegister(std::string_view kind, History* history) {
   const Atom cas("cas"), get("get"), put("put"), set("set");
@@ -73,18 +62,18 @@ class HistoryCheck {
   }
 
   absl::StatusOr<Verdict> Run() {
-    if (out_.kind.empty() && !FindKind()) return NotJudged(form_.WhyNone());
+    if (out_.kind.empty() && !FindKind()) return NotCheckable(form_.WhyNone());
     judge_ = FindJudge(out_.kind);
-    out_.keyed = Says(opts_, "keyed", true);
+    out_.keyed = opts_.Field("keyed") == Json(true);
     if (const absl::Status status = CheckRequest(); !status.ok()) return status;
     if (out_.kind != source_.kind) {
-      if (const std::string other = form_.WhyOther({judge_, out_.keyed}); !other.empty()) return NotJudged(other);
+      if (const std::string other = form_.WhyOther({judge_, out_.keyed}); !other.empty()) return NotCheckable(other);
     }
     absl::StatusOr<Verdict> verdict = judge_->judge(*judge_, history_, out_.options, opts_);
     if (!verdict.ok()) return verdict;
     NoteLoneCompletions();
     if (verdict->valid == Validity::kInvalid && DependsOnLoneCompletions()) {
-      return NotJudged("the only anomalies depend on operations whose invocations are missing");
+      return NotCheckable("the only anomalies depend on operations whose invocations are missing");
     }
     if (out_.kind == "etcd") out_.notes.emplace_back("Watches and reads at old revisions were not checked.");
     if (verdict->valid == Validity::kInvalid) {
@@ -189,7 +178,7 @@ class HistoryCheck {
     if (out_.kind_was_found && HasOption(*judge_, "consistency-models") && !opts_.Find("consistency-models")) {
       out_.notes.emplace_back("Checked as strict-serializable. Use --consistency-models for another model.");
     }
-    if (labelled_.notation == Notation::kLog && Says(opts_, "failed-cas", "mismatch") &&
+    if (labelled_.notation == Notation::kLog && opts_.Field("failed-cas") == Json("mismatch") &&
         out_.kind.ends_with("register") && HasOption(*judge_, "failed-cas") && !request_.opts.Find("failed-cas")) {
       out_.notes.emplace_back(
           "Checked by Porcupine's rules. For Knossos's rules, use --nil-read any --failed-cas nothing.");
@@ -288,7 +277,7 @@ CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource&
     out.kind = "properties";
     verdict = Verdict{.details = Json::Object(), .anomalies = {}, .doubt = {}, .answers = 1};
   } else if (labelled->history.ok() && request.program != nullptr) {
-    out.keyed = Says(request.opts, "keyed", true);
+    out.keyed = request.opts.Field("keyed") == Json(true);
     request.program->ForgetLabels();
     verdict = CheckWithProgram(*request.program, *labelled->history, out.options, out.keyed);
   } else if (request.kind.empty() && !source.workload_command.empty()) {
@@ -299,18 +288,18 @@ CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource&
     RenameToRegister(out.kind, &*labelled->history);
     verdict = HistoryCheck(request, source, *labelled, &out).Run();
   } else {
-    // A file in an unknown format is parsed as EDN, and may not be text at all.
-    absl::Status status = labelled->notation == Notation::kEdn ? CheckText(source.text) : absl::OkStatus();
+    // The file may not be text at all. Only a log is expected to have other bytes.
+    absl::Status status = labelled->notation == Notation::kLog ? absl::OkStatus() : CheckText(source.text);
     status.Update(labelled->history.status());
     verdict = status;
   }
   out.status = verdict.status();
   if (verdict.ok()) out.as_others = verdict->valid;
   out.verdict = verdict.ok() ? Settled(*std::move(verdict), *labelled->history, out.options)
-                             : NotJudged(ToStd(out.status.message()));
+                             : NotCheckable(ToStd(out.status.message()));
   if (!out.status.ok()) return out;
   out.status = CheckEventsOfRun(request, source, *labelled->history, &out);
-  if (!out.status.ok()) out.verdict = NotJudged(ToStd(out.status.message()));
+  if (!out.status.ok()) out.verdict = NotCheckable(ToStd(out.status.message()));
   return out;
 }
 

@@ -29,11 +29,6 @@ constexpr int kCannotExecute = 127;  // as in a shell
 
 std::string ProcDirectory(const StandingProcess& process) { return Concat("/proc/", process.pid); }
 
-std::string LinkTarget(const std::string& path) {
-  std::error_code ignored;
-  return std::filesystem::read_symlink(path, ignored);
-}
-
 std::string ProcessName(const StandingProcess& process) {
   std::string words = ReadFile(Concat(ProcDirectory(process), "/cmdline")).value_or("");
   std::replace(words.begin(), words.end(), '\0', ' ');

@@ -72,8 +72,7 @@ void AddPackageType(const std::string& language, const std::filesystem::path& ro
     const absl::StatusOr<std::string> text = ReadTextFile(at / "package.json");
     if (!text.ok()) continue;
     const Json package = ParseJson(*text).value_or(Json());
-    const Json* type = package.Find("type");
-    if (type != nullptr && *type == Json("module")) files->push_back({own, "{\"type\": \"commonjs\"}\n"});
+    if (package.StringField("type") == "module") files->push_back({own, "{\"type\": \"commonjs\"}\n"});
     return;
   }
 }

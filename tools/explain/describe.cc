@@ -75,9 +75,7 @@ std::string TextOfFirstProblem(const RunConfig& config, const RunResult& result)
     const bool names_node = first.finding->facts.Find("cause") != nullptr || text.starts_with(Concat(node, " "));
     return names_node ? text : Concat(node, ": ", text);
   }
-  const Json* workload = result.results.Find("workload");
-  const Json* error = workload == nullptr ? nullptr : workload->Find("error");
-  return result.valid != Validity::kValid && error != nullptr && error->is_string() ? error->AsString() : "";
+  return result.valid == Validity::kValid ? "" : result.results.Field("workload").StringField("error");
 }
 
 std::string LineOfFirstProblem(const RunConfig& config, const RunResult& result) {

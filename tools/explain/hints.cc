@@ -69,8 +69,7 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
   if (hint.empty() && has_exited && FindNode(config.nodes, node.name)->traits.listens && config.directory.empty())
     return Concat(node.name, " exited in an empty directory, and may need your files. ", kViewAdvice);
   const auto read_nothing = [&](const RunFinding& finding) {
-    const Json* last_read = finding.kind == "unread-input" ? finding.facts.Find("read_ns") : nullptr;
-    return finding.node == node.name && last_read != nullptr && *last_read == Json(0);
+    return finding.node == node.name && finding.kind == "unread-input" && finding.facts.Field("read_ns") == Json(0);
   };
   if (!hint.empty() || !never_up) return hint;
   if (std::none_of(simulation.findings.begin(), simulation.findings.end(), read_nothing)) return "";
@@ -172,8 +171,7 @@ std::string HintOfTimeouts(const RunConfig& config, const RunResult& result) {
   if (const Json* error = anomaly->witness.Find("open"); error != nullptr && *error == Json("net-timeout")) {
     return "Hint: net-timeout means that invoke did not return within --rpc-timeout. Raise it if that is too short.\n";
   }
-  const Json* f = anomaly->witness.Find("f");
-  const auto is_final = [&](const Op& op) { return op.final && f != nullptr && *f == Json(op.f.text()); };
+  const auto is_final = [&](const Op& op) { return op.final && anomaly->witness.Field("f") == Json(op.f.text()); };
   if (result.simulation.faults.empty() || std::ranges::none_of(result.simulation.history.ops(), is_final)) return "";
   return "Hint: if the system needs longer to recover before the final operations, raise --converge-within.\n";
 }

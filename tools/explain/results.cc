@@ -198,10 +198,8 @@ std::string WarningsOfPass(const RunConfig& config, const RunResult& result, boo
 std::string WhyUnknown(const RunResult& result) {
   const bool ended_early = !result.simulation.end_facts.is_null();
   if (result.valid != Validity::kUnknown || !result.anomalies.empty() || ended_early) return "";
-  const Json* workload = result.results.Find("workload");
-  const Json* error = workload == nullptr ? nullptr : workload->Find("error");
-  if (error == nullptr || !error->is_string() || error->AsString().empty()) return "";
-  std::string text = error->AsString();
+  std::string text = result.results.Field("workload").StringField("error");
+  if (text.empty()) return "";
   text[0] = absl::ascii_toupper(static_cast<unsigned char>(text[0]));
   return Concat("\n", EscapeForTerminal(text), ".\n");
 }

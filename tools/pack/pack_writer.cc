@@ -82,8 +82,7 @@ class TarWriter {
 
   // Copies as many bytes of a regular file as `status` says.
   void AddFile(const std::string& name, const std::string& path, const struct stat& status) {
-    std::error_code ignored;
-    if (!AddHeader(name, status, S_ISLNK(status.st_mode) ? fs::read_symlink(path, ignored) : "")) return;
+    if (!AddHeader(name, status, S_ISLNK(status.st_mode) ? LinkTarget(path) : "")) return;
     if (!S_ISREG(status.st_mode) || status.st_size == 0) return;
     const ScopedFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file.valid()) return status_.Update(FileError("read", path, errno));

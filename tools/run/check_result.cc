@@ -84,11 +84,7 @@ Verdict JudgeWithProgram(const RunConfig& config, const History& history) {
   const absl::StatusOr<std::unique_ptr<WorkloadProgram>> program = StartWorkloadProgram(config);
   absl::StatusOr<Verdict> verdict = program.ok() ? CheckWithProgram(**program, history, CheckOptionsOf(config))
                                                  : absl::StatusOr<Verdict>(program.status());
-  if (verdict.ok()) return *std::move(verdict);
-  Verdict unknown;
-  unknown.valid = Validity::kUnknown;
-  unknown.details = Json::ObjectOf({{"valid?", ToJson(unknown.valid)}, {"error", ToStd(verdict.status().message())}});
-  return unknown;
+  return verdict.ok() ? *std::move(verdict) : NotCheckable(ToStd(verdict.status().message()));
 }
 
 // The verdict of all checkers, in Maelstrom's map. The anomalies of the workload's checker come first.

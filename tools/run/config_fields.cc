@@ -140,8 +140,7 @@ absl::Status ReadRelocation(const Json& json, RunConfig* config) {
   for (const auto& [name, id] : {std::pair("user", &relocation.user), std::pair("group", &relocation.group)}) {
     if (const Json* value = json.Find(name); value != nullptr && value->is_int()) *id = value->AsInt();
   }
-  const Json* account = json.Find("account");
-  return Assign(&relocation.account, account != nullptr && account->is_string() ? account->AsString() : std::string());
+  return Assign(&relocation.account, std::string(json.StringField("account")));
 }
 
 absl::Status ReadStartSeed(const Json& json, RunConfig* config) {

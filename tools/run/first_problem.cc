@@ -23,8 +23,7 @@ class ProblemTexts {
   explicit ProblemTexts(const Json* facts) : facts_(facts) {}
 
   std::string operator[](std::string_view name) const {
-    const Json* fact = facts_ == nullptr ? nullptr : facts_->Find(name);
-    return fact != nullptr && fact->is_string() ? fact->AsString() : "";
+    return facts_ == nullptr ? "" : facts_->StringField(name);
   }
   ProblemTexts Part(std::string_view name) const { return ProblemTexts(facts_->Find(name)); }
 

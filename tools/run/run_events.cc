@@ -136,9 +136,8 @@ void EventRecorder::Record(const JournalRecord& record) {
     payloads_.Record(record);
   } else if (event.kind == TraceEvent::Kind::kFault) {
     const Json fault = ParseJson(event.text).value_or(Json());
-    const Json* f = fault.Find("f");
     Add({kFault, event.time, MembersOf(Json::ObjectOf({{"node", Json()}, {"body", fault}})),
-         ShapeOf(kFault, f != nullptr && f->is_string() ? f->AsString() : "")},
+         ShapeOf(kFault, fault.StringField("f"))},
         &of_journal_);
   } else if (event.kind == TraceEvent::Kind::kStart && event.node < trace_.endpoints.size()) {
     Add({kStart, event.time, NameField("node", event.node), ShapeOf(kStart, "")}, &of_journal_);

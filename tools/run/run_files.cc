@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "sim/base/concat.h"
+#include "sim/base/scoped_fd.h"
 
 namespace gyre {
 namespace {
@@ -74,23 +75,12 @@ void RunFiles::Write(NodeLog& log) {
 }
 
 void RunFiles::Append(const std::string& path, std::string* buffer) {
-  const int fd = open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (fd < 0) {
+  const ScopedFd file(open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+  if (!file.valid()) {
     Keep(FileError("create", path, errno));
-    buffer->clear();
-    return;
+  } else if (const int error = WriteAll(file.get(), *buffer)) {
+    Keep(FileError("write", path, error));
   }
-  std::string_view rest = *buffer;
-  while (!rest.empty()) {
-    const ssize_t written = write(fd, rest.data(), rest.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) {
-      Keep(FileError("write", path, errno));
-      break;
-    }
-    rest.remove_prefix(static_cast<size_t>(written));
-  }
-  close(fd);
   buffer->clear();
 }
 

@@ -108,7 +108,7 @@ std::string ReadSchedule(const Json& json, const ScriptedOp* previous, ScriptedO
     return R"(is out of order: "id" and "at" must ascend)";
   }
   for (const OpType outcome : {OpType::kOk, OpType::kFail}) {
-    if (json.Find("was") != nullptr && *json.Find("was") == Json(ToString(outcome))) op->outcome = outcome;
+    if (json.Field("was") == Json(ToString(outcome))) op->outcome = outcome;
   }
   if (json.Find("overlaps") != nullptr) {
     if (!HasCount(json, "overlaps", INT32_MAX)) return R"(needs a number from 0 in "overlaps")";

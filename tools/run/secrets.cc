@@ -194,15 +194,9 @@ void RevealSecrets(const std::vector<Secret>& secrets, Json* config) {
 }
 
 std::vector<Secret> SecretsIn(const Json& config) {
-  const Json* list = config.Find("secrets");
   std::vector<Secret> secrets;
-  if (list == nullptr || !list->is_array()) return secrets;
-  for (const Json& each : list->AsArray()) {
-    const auto text = [&](std::string_view name) {
-      const Json* value = each.Find(name);
-      return value != nullptr && value->is_string() ? value->AsString() : "";
-    };
-    secrets.push_back({text("name"), "", text("file"), text("checksum")});
+  for (const Json& each : config.ArrayField("secrets")) {
+    secrets.push_back({each.StringField("name"), "", each.StringField("file"), each.StringField("checksum")});
     constexpr int64_t kMaxVariableBytes = 128 << 10;  // Linux's limit
     if (const Json* size = each.Find("inherited-size"); size != nullptr && size->is_int())
       secrets.back().inherited_size = static_cast<size_t>(std::clamp<int64_t>(size->AsInt(), 0, kMaxVariableBytes));

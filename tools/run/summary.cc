@@ -159,7 +159,7 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
     return absl::InvalidArgumentError("not the result of a run from this version of gyre");
   }
   summary.failure = *std::move(failure);
-  summary.is_varied = json.Find("varied") != nullptr && *json.Find("varied") == Json(true);
+  summary.is_varied = json.Field("varied") == Json(true);
   if (const Json* docker = json.Find("docker"); docker != nullptr) {
     DockerUse& use = summary.docker.emplace();
     Read(*docker, "containers", &use.containers);

@@ -18,6 +18,7 @@
 
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
 #include "sim/host/host.h"
 #include "tools/run/cores.h"
 
@@ -27,16 +28,6 @@ namespace {
 // Seconds, of all finished workers.
 double cpu_of_workers = 0;
 double core_time_of_workers = 0;
-
-void SendToParent(int pipe, const std::string& line) {
-  std::string_view rest = line;
-  while (!rest.empty()) {
-    const ssize_t written = write(pipe, rest.data(), rest.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) break;
-    rest.remove_prefix(static_cast<size_t>(written));
-  }
-}
 
 // In the child: a Ctrl-C on the terminal is the parent's to handle, and the parent's end is ours too.
 void SettleInChild(pid_t parent) {
@@ -96,7 +87,7 @@ int WorkerPool::FreeCore() const {
 }
 
 absl::Status WorkerPool::Start(uint64_t job) {
-  return Fork(job, [&](int pipe, int core) { SendToParent(pipe, Concat(work_(job, core), "\n")); });
+  return Fork(job, [&](int pipe, int core) { WriteAll(pipe, Concat(work_(job, core), "\n")); });
 }
 
 absl::Status WorkerPool::StartBatch(const Batch& batch) {
@@ -118,7 +109,7 @@ void WorkerPool::RunBatch(const Batch& batch, int pipe, int core) const {
     Ended ended;
     while (!single.WaitOne(&ended)) {
     }
-    SendToParent(pipe, Concat(ended.wait_status, " ", ended.line, "\n"));
+    WriteAll(pipe, Concat(ended.wait_status, " ", ended.line, "\n"));
   }
 }
 
@@ -194,13 +185,14 @@ bool WorkerPool::WaitOne(Ended* ended, std::optional<std::chrono::milliseconds> 
       const bool is_batch = child.is_batch;
       close(child.pipe);
       ended->job = child.job;
-      ended->wait_status = WaitFor(child.pid, &ended->cpu_seconds);
+      double cpu_seconds = 0;  // of the worker and its nodes
+      ended->wait_status = WaitFor(child.pid, &cpu_seconds);
       ended->line = child.received.substr(0, child.received.find('\n'));
       // With more jobs than cores, the workers keep each other waiting.
       const double cores = std::min(1.0, static_cast<double>(AllowedCores().size()) / static_cast<double>(size_));
       const std::chrono::duration<double> lifetime = std::chrono::steady_clock::now() - child.begun;
       core_time_of_workers += child.has_waited ? 0 : cores * lifetime.count();
-      cpu_of_workers += child.has_waited ? 0 : ended->cpu_seconds;
+      cpu_of_workers += child.has_waited ? 0 : cpu_seconds;
       running_.erase(running_.begin() + static_cast<std::ptrdiff_t>(i));
       return !is_batch;
     }

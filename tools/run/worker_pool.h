@@ -41,7 +41,6 @@ class WorkerPool {
     uint64_t job = 0;
     int wait_status = 0;  // as of waitpid
     std::string line;     // what it sent, without newline; empty when it died
-    double cpu_seconds = 0;  // that it and its nodes used
   };
 
   // REQUIRES: size > 0.

@@ -102,9 +102,7 @@ Json::Array LastLines(const std::string& path, int64_t end) {
 // For each anomaly of results.json the operations that it names: [[member of the witness, position], ...].
 Json::Array OperationsOfAnomalies(const Json& results) {
   Json::Array all;
-  const Json* anomalies = results.Find("anomalies");
-  if (anomalies == nullptr || !anomalies->is_array()) return all;
-  for (const Json& anomaly : anomalies->AsArray()) {
+  for (const Json& anomaly : results.ArrayField("anomalies")) {
     const Json* witness = anomaly.Find("witness");
     Json::Array operations;
     for (const NamedOperation& named : OperationsOf(witness == nullptr ? Json() : *witness)) {

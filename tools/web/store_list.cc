@@ -12,6 +12,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/json.h"
+#include "sim/base/project.h"
 #include "tools/run/run_files.h"
 #include "tools/store/migrate.h"
 
@@ -55,14 +56,6 @@ bool EachEntry(const std::string& path, See see) {
   while (const dirent* entry = readdir(directory)) see(std::string_view(entry->d_name));
   closedir(directory);
   return true;
-}
-
-std::string RealPath(const std::string& path) {
-  char* real = realpath(path.c_str(), nullptr);
-  if (real == nullptr) return "";
-  std::string result(real);
-  free(real);
-  return result;
 }
 
 bool IsName(std::string_view name) {
@@ -130,8 +123,8 @@ absl::StatusOr<std::string> StoreList::RunDirectory(std::string_view id) const {
   const size_t slash = id.find('/');
   if (slash == std::string_view::npos) return NoRun(id);
   if (!IsName(id.substr(0, slash)) || !IsName(id.substr(slash + 1))) return NoRun(id);
-  const std::string root = RealPath(root_);
-  const std::string path = RealPath(Concat(root_, "/", id));
+  const std::string root = RealPathOf(root_);
+  const std::string path = RealPathOf(Concat(root_, "/", id));
   if (root.empty() || !Within(path, root) || !IsDirectory(path)) return NoRun(id);
   return path;
 }
@@ -139,7 +132,7 @@ absl::StatusOr<std::string> StoreList::RunDirectory(std::string_view id) const {
 absl::StatusOr<std::string> StoreList::RunFile(std::string_view id, std::string_view path) const {
   const absl::StatusOr<std::string> directory = RunDirectory(id);
   if (!directory.ok()) return directory.status();
-  const std::string file = path.find('\0') == std::string_view::npos ? RealPath(Concat(*directory, "/", path)) : "";
+  const std::string file = path.find('\0') == std::string_view::npos ? RealPathOf(Concat(*directory, "/", path)) : "";
   struct stat status {};
   if (!Within(file, *directory) || stat(file.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
     return absl::NotFoundError(Concat("There is no file ", path, " in the run ", id, "."));
@@ -148,10 +141,10 @@ absl::StatusOr<std::string> StoreList::RunFile(std::string_view id, std::string_
 }
 
 absl::StatusOr<std::string> StoreList::SweepFile(std::string_view name) const {
-  const std::string directory = RealPath(Concat(root_, "/", kSweepsDirectory));
-  const std::string file = IsName(name) ? RealPath(Concat(directory, "/", name, kSweepSuffix)) : "";
+  const std::string directory = RealPathOf(Concat(root_, "/", kSweepsDirectory));
+  const std::string file = IsName(name) ? RealPathOf(Concat(directory, "/", name, kSweepSuffix)) : "";
   struct stat status {};
-  const bool inside = Within(directory, RealPath(root_)) && Within(file, directory);
+  const bool inside = Within(directory, RealPathOf(root_)) && Within(file, directory);
   if (!inside || stat(file.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
     return absl::NotFoundError(Concat("There is no sweep ", name, " in this store."));
   }

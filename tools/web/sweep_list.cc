@@ -21,12 +21,6 @@ constexpr std::pair<std::string_view, SeedState> kStates[] = {{"valid", SeedStat
                                                               {"unknown", SeedState::kUnknown},
                                                               {"broken", SeedState::kBroken}};
 
-// Text that may be missing: in records of before it was written, or in what is none of ours.
-std::string TextOf(const Json& json, const char* name) {
-  const Json* value = json.Find(name);
-  return value != nullptr && value->is_string() ? value->AsString() : "";
-}
-
 }  // namespace
 
 void SweepList::ReadLine(std::string_view line, Known* known) {
@@ -36,18 +30,18 @@ void SweepList::ReadLine(std::string_view line, Known* known) {
     return;
   }
   SweepFacts& facts = known->facts;
-  known->damaged = !json.ok() || json->Find("gyre-sweep") == nullptr || TextOf(*json, "command").empty();
+  known->damaged = !json.ok() || json->Find("gyre-sweep") == nullptr || json->StringField("command").empty();
   if (known->damaged) return;
-  facts.workload = TextOf(*json, "workload");
-  facts.program = TextOf(*json, "program");
-  facts.settings = TextOf(*json, "settings");
-  facts.command = TextOf(*json, "command");
-  facts.varied = !TextOf(*json, "varies").empty();
+  facts.workload = json->StringField("workload");
+  facts.program = json->StringField("program");
+  facts.settings = json->StringField("settings");
+  facts.command = json->StringField("command");
+  facts.varied = !json->StringField("varies").empty();
 }
 
 void SweepList::AddSeed(const gyre::Json& outcome, Known* known) {
   const gyre::Json* seed = outcome.Find("seed");
-  const std::string word = TextOf(outcome, "state");
+  const std::string word = outcome.StringField("state");
   const auto* state =
       std::find_if(std::begin(kStates), std::end(kStates), [&](const auto& each) { return each.first == word; });
   if (seed == nullptr || state == std::end(kStates)) return;
@@ -55,16 +49,16 @@ void SweepList::AddSeed(const gyre::Json& outcome, Known* known) {
   SweepFacts& facts = known->facts;
   SweptSeed swept{seed->AsUint(), state->second, 0};
   if (swept.state != SeedState::kValid) {
-    const std::string kind = TextOf(outcome, "group");
+    const std::string kind = outcome.StringField("group");
     const auto [place, added] = known->bugs.try_emplace(kind, static_cast<uint32_t>(facts.bugs.size()));
     if (added) facts.bugs.emplace_back().kind = kind;
     swept.bug = place->second;
     SweptBug& bug = facts.bugs[swept.bug];
-    const std::string run = TextOf(outcome, "run");
+    const std::string run = outcome.StringField("run");
     const bool is_better = run.empty() == bug.run.empty() ? swept.seed < bug.seed : bug.run.empty();
     if (bug.count++ == 0 || is_better) {
       bug.seed = swept.seed;
-      bug.text = TextOf(outcome, "text");
+      bug.text = outcome.StringField("text");
       bug.run = run;
     }
   }

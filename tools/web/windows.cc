@@ -29,11 +29,7 @@ bool Touches(const Window& window, const TraceMessage& message) {
   return message.sent < window.to && (message.ended >= window.from || message.sent >= window.from);
 }
 
-Json::Array TextList(const std::vector<std::string>& texts) {
-  Json::Array array;
-  for (const std::string& text : texts) array.emplace_back(text);
-  return array;
-}
+Json::Array TextList(const std::vector<std::string>& texts) { return Json::Array(texts.begin(), texts.end()); }
 
 }  // namespace
 

@@ -33,6 +33,7 @@
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/reserved_room.h"
 #include "sim/host/network/lost_connection.h"
+#include "sim/host/network/socket_ends.h"
 #include "sim/host/tracee/descriptors.h"
 
 namespace gyre {
@@ -186,9 +187,7 @@ Outcome OnAccept(Call& call) {
   if (!facts.open) return Pass();
   const bool nonblocking = (facts.flags & O_NONBLOCK) != 0;
   if (!nonblocking && call.waited == nullptr) {
-    int listens = 0;
-    socklen_t size = sizeof listens;
-    getsockopt(SeenFile(call.thread, fd).get(), SOL_SOCKET, SO_ACCEPTCONN, &listens, &size);
+    const int listens = SocketOption(SeenFile(call.thread, fd).get(), SOL_SOCKET, SO_ACCEPTCONN);
     if (listens == 0 || (call.nr == SYS_accept4 && (call.args[3] & ~uint64_t{SOCK_CLOEXEC | SOCK_NONBLOCK}) != 0)) {
       return Pass();
     }

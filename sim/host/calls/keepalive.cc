@@ -13,12 +13,6 @@
 namespace gyre {
 namespace {
 
-int Option(int socket, int level, int name) {
-  int value = 0;
-  socklen_t size = sizeof value;
-  return getsockopt(socket, level, name, &value, &size) == 0 ? value : 0;
-}
-
 // How often the peer is asked. With TCP_USER_TIMEOUT that decides in place of the count, looked at when the next probe
 // is due (tcp_keepalive_timer).
 int64_t ProbesBeforeEnd(const Keepalive& keepalive, int count) {
@@ -59,7 +53,7 @@ SocketTimers& TimersOf(NodeState& node, int socket) {
 }
 
 void NoteKeepalive(NodeState& node, int socket, const sockaddr_storage* peer) {
-  if (node.network == nullptr || Option(socket, SOL_SOCKET, SO_PROTOCOL) != IPPROTO_TCP) return;
+  if (node.network == nullptr || SocketOption(socket, SOL_SOCKET, SO_PROTOCOL) != IPPROTO_TCP) return;
   const SocketTimers* set = FindTimers(node, socket);
   const SocketTimers timers = set == nullptr ? DefaultTimers(node) : *set;
   Keepalive keepalive;
@@ -70,10 +64,10 @@ void NoteKeepalive(NodeState& node, int socket, const sockaddr_storage* peer) {
     const bool is_shorter = keepalive.unheard == Duration() || longest < keepalive.unheard;
     if (is_shorter) keepalive.unanswered = longest;
   }
-  if (Option(socket, SOL_SOCKET, SO_KEEPALIVE) != 0) {
+  if (SocketOption(socket, SOL_SOCKET, SO_KEEPALIVE) != 0) {
     keepalive.idle = Seconds(timers.keep_idle);
-    const int probes = Option(socket, IPPROTO_TCP, TCP_KEEPCNT);
-    keepalive.interval = static_cast<uint16_t>(std::max(Option(socket, IPPROTO_TCP, TCP_KEEPINTVL), 1));
+    const int probes = SocketOption(socket, IPPROTO_TCP, TCP_KEEPCNT);
+    keepalive.interval = static_cast<uint16_t>(std::max(SocketOption(socket, IPPROTO_TCP, TCP_KEEPINTVL), 1));
     keepalive.asked = Seconds(keepalive.interval * ProbesBeforeEnd(keepalive, probes));
   }
   ConnectionEnds ends;
@@ -84,7 +78,7 @@ Outcome AcceptWithOptions(Call& call, int listener) {
   if (call.node.network == nullptr) return Pass();
   const SeenFile socket(call.thread, listener);
   const SocketTimers* timers = FindTimers(call.node, socket.get());
-  if (timers == nullptr && Option(socket.get(), SOL_SOCKET, SO_KEEPALIVE) == 0) return Pass();
+  if (timers == nullptr && SocketOption(socket.get(), SOL_SOCKET, SO_KEEPALIVE) == 0) return Pass();
   return PassThen(call, [taken = timers == nullptr ? DefaultTimers(call.node) : *timers](Call& call) {
     const ScopedFd accepted = SeeDescriptor(*call.thread.process, static_cast<int>(call.result()));
     if (!accepted.valid()) return;

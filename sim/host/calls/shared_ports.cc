@@ -14,17 +14,12 @@
 #include <utility>
 
 #include "sim/base/rng.h"
+#include "sim/host/network/socket_ends.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/process_table.h"
 
 namespace gyre {
 namespace {
-
-int SocketOption(int socket, int name) {
-  int value = 0;
-  socklen_t size = sizeof value;
-  return getsockopt(socket, SOL_SOCKET, name, &value, &size) == 0 ? value : 0;
-}
 
 std::string BoundAddress(int socket) {
   sockaddr_storage address{};
@@ -69,8 +64,8 @@ class GroupMembers {
     ScopedFd socket = SeeDescriptor(process, fd);
     struct stat status{};
     const bool is_member = BoundAddress(socket.get()) == group_.address &&
-                           SocketOption(socket.get(), SO_TYPE) == group_.type && SharesPort(socket.get()) &&
-                           (group_.type == SOCK_DGRAM || SocketOption(socket.get(), SO_ACCEPTCONN) != 0);
+                           SocketOption(socket.get(), SOL_SOCKET, SO_TYPE) == group_.type && SharesPort(socket.get()) &&
+                           (group_.type == SOCK_DGRAM || SocketOption(socket.get(), SOL_SOCKET, SO_ACCEPTCONN) != 0);
     if (!is_member || fstat(socket.get(), &status) != 0) return;
     places_.try_emplace(status.st_ino, process.ns_pid, fd);
     any_ = std::move(socket);
@@ -105,13 +100,14 @@ bool FindMembers(const NodeState& node, const PortGroup& group, GroupMembers* me
 }  // namespace
 
 bool SharesPort(int socket) {
-  const int domain = SocketOption(socket, SO_REUSEPORT) != 0 ? SocketOption(socket, SO_DOMAIN) : AF_UNSPEC;
+  const int domain =
+      SocketOption(socket, SOL_SOCKET, SO_REUSEPORT) != 0 ? SocketOption(socket, SOL_SOCKET, SO_DOMAIN) : AF_UNSPEC;
   return domain == AF_INET || domain == AF_INET6;
 }
 
 void JoinPortGroup(Call& call, int socket) {
   std::vector<PortGroup>& groups = call.node.port_groups;
-  PortGroup joined{SocketOption(socket, SO_TYPE), BoundAddress(socket), {}};
+  PortGroup joined{SocketOption(socket, SOL_SOCKET, SO_TYPE), BoundAddress(socket), {}};
   auto group = std::ranges::find_if(
       groups, [&](const PortGroup& each) { return each.type == joined.type && each.address == joined.address; });
   if (group == groups.end()) group = groups.insert(group, std::move(joined));

@@ -32,6 +32,7 @@
 #include "sim/host/network/packet_barrier.h"
 #include "sim/host/network/published_ports.h"
 #include "sim/host/network/renewed_connect.h"
+#include "sim/host/network/socket_ends.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/node_addresses.h"
 
@@ -262,11 +263,7 @@ bool IsInternet(const sockaddr_storage& address) {
   return address.ss_family == AF_INET || address.ss_family == AF_INET6;
 }
 
-bool IsSet(int socket, int option) {
-  int value = 0;
-  socklen_t size = sizeof value;
-  return getsockopt(socket, SOL_SOCKET, option, &value, &size) == 0 && value != 0;
-}
+bool IsSet(int socket, int option) { return SocketOption(socket, SOL_SOCKET, option) != 0; }
 
 bool HasTimeWait(const NodeState& node) { return !node.pid_namespace || node.config->allow_network; }
 
@@ -276,9 +273,7 @@ bool HasTimeWait(const NodeState& node) { return !node.pid_namespace || node.con
 int BindToFreePort(NodeState& node, int socket, sockaddr_storage* address) {
   const int reuses_address = IsSet(socket, SO_REUSEADDR);
   const int has_time_wait = HasTimeWait(node);
-  int type = 0;
-  socklen_t size = sizeof type;
-  if (IsSet(socket, SO_REUSEPORT)) getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &size);
+  const int type = IsSet(socket, SO_REUSEPORT) ? SocketOption(socket, SOL_SOCKET, SO_TYPE) : 0;
   const auto allow = [&](int of_address, int of_port) {
     if (reuses_address != has_time_wait) setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &of_address, sizeof of_address);
     if (type == SOCK_STREAM) setsockopt(socket, SOL_SOCKET, SO_REUSEPORT, &of_port, sizeof of_port);
@@ -437,11 +432,9 @@ Outcome OnSocket(Call& call) {
 // A connect to another node. It takes until that answers, in virtual time, so the kernel must not wait for it.
 Outcome ConnectToPeer(Call& call, const SeenFile& socket, const sockaddr_storage& address) {
   const int fd = static_cast<int>(call.args[0]);
-  int type = 0;
-  socklen_t size = sizeof type;
-  if (getsockopt(socket.get(), SOL_SOCKET, SO_TYPE, &type, &size) != 0 || type != SOCK_STREAM) return Pass();
+  if (SocketOption(socket.get(), SOL_SOCKET, SO_TYPE) != SOCK_STREAM) return Pass();
   if (call.waited != nullptr) return WithTrueError(call, fd, Pass());
-  size = static_cast<uint32_t>(call.args[2]);
+  const socklen_t size = static_cast<uint32_t>(call.args[2]);
   NoteKeepalive(call.node, socket.get(), &address);
   const int flags = fcntl(socket.get(), F_GETFL);
   const bool blocks = (flags & O_NONBLOCK) == 0;
@@ -497,18 +490,14 @@ Outcome OnBind(Call& call) {
   const size_t size = named.size;
   const sockaddr_storage& address = named.bytes;
   const ScopedFd socket = BorrowDescriptor(call.thread, static_cast<int>(call.args[0]));
-  int domain = 0;
-  socklen_t domain_size = sizeof domain;
-  getsockopt(socket.get(), SOL_SOCKET, SO_DOMAIN, &domain, &domain_size);
+  const int domain = SocketOption(socket.get(), SOL_SOCKET, SO_DOMAIN);
   if (domain == AF_UNIX && address.ss_family != AF_UNIX) return Pass();  // fails
   if (const auto refused = RefuseOutside(call, "bind to", named)) return *refused;
   if (!socket.valid()) return Pass();
   if (IsInternet(address) && IsPublished(call.node, socket.get(), ntohs(PortOf(address)))) return Return(-EADDRINUSE);
   std::optional<int> error = BindToOwnChoice(call, socket.get(), domain, address, size);
   // Datagrams come from here on; connections once it listens.
-  int type = 0;
-  socklen_t type_size = sizeof type;
-  if (IsInternet(domain)) getsockopt(socket.get(), SOL_SOCKET, SO_TYPE, &type, &type_size);
+  const int type = IsInternet(domain) ? SocketOption(socket.get(), SOL_SOCKET, SO_TYPE) : 0;
   if (type == SOCK_DGRAM && SharesPort(socket.get())) {
     const auto* name = reinterpret_cast<const sockaddr*>(&address);
     if (!error.has_value() && bind(socket.get(), name, static_cast<socklen_t>(size)) == 0) error = 0;

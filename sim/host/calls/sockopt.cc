@@ -94,11 +94,7 @@ Outcome MayMakeRoom(OptionCall& option) {
   return Pass();
 }
 
-bool IsTcp(int socket) {
-  int protocol = 0;
-  socklen_t size = sizeof protocol;
-  return getsockopt(socket, SOL_SOCKET, SO_PROTOCOL, &protocol, &size) == 0 && protocol == IPPROTO_TCP;
-}
+bool IsTcp(int socket) { return SocketOption(socket, SOL_SOCKET, SO_PROTOCOL) == IPPROTO_TCP; }
 
 // The value of a TCP option, as net/ipv4/tcp.c reports it after it has been set.
 int ReportedValue(int name, int value) {
@@ -322,9 +318,7 @@ Outcome AnswerBy(Call& call, const OptionRow (&rows)[N]) {
   for (const OptionRow& row : rows) {
     if (row.level != static_cast<int>(call.args[1]) || row.name != static_cast<int>(call.args[2])) continue;
     const ScopedFd socket = BorrowDescriptor(call.thread, static_cast<int>(call.args[0]));
-    int type = 0;
-    socklen_t size = sizeof type;
-    if (getsockopt(socket.get(), SOL_SOCKET, SO_TYPE, &type, &size) != 0) return Pass();
+    if (SocketOption(socket.get(), SOL_SOCKET, SO_TYPE) == 0) return Pass();  // not a socket
     OptionCall option{call, socket.get()};
     return row.handle(option);
   }

@@ -26,6 +26,7 @@
 #include "sim/host/calls/terminal.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/network/lost_connection.h"
+#include "sim/host/network/socket_ends.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/injected_call.h"
 
@@ -164,10 +165,7 @@ std::optional<Outcome> TryWithoutBlocking(Call& call, int fd) {
 }
 
 bool IsStream(Thread& thread, int fd) {
-  int type = 0;
-  socklen_t size = sizeof type;
-  const SeenFile borrowed(thread, fd);
-  return getsockopt(borrowed.get(), SOL_SOCKET, SO_TYPE, &type, &size) == 0 && type == SOCK_STREAM;
+  return SocketOption(SeenFile(thread, fd).get(), SOL_SOCKET, SO_TYPE) == SOCK_STREAM;
 }
 
 Outcome WriteInPieces(Call& call, int fd, const std::vector<Buffer>& buffers) {

@@ -325,6 +325,19 @@ bool IsGuarded(uint64_t nr) {
   return std::ranges::find(kWriteOperands, static_cast<int>(nr), &WriteOperand::nr) != std::end(kWriteOperands);
 }
 
+std::vector<PathArgument> PathArgumentsOf(uint64_t nr) {
+  std::vector<PathArgument> paths;
+  for (const WriteOperand& each : kWriteOperands) {
+    if (each.nr != static_cast<int>(nr) || each.path == kNoArgument || TakesSocketAddress(nr)) continue;
+    const bool replaces = nr == SYS_creat || (each.write == Write::kMoves && !paths.empty());
+    const bool uses_only_name = each.write == Write::kNone || each.write == Write::kNoneToName ||
+                                each.write == Write::kCreates || each.write == Write::kRemoves;
+    paths.push_back(
+        {each.descriptor, each.path, nr == SYS_execve || nr == SYS_execveat || !(replaces || uses_only_name)});
+  }
+  return paths;
+}
+
 WriteGuard::WriteGuard(const std::string& directory, Files files, const NodeSpec& spec, const MountPlan& mounts,
                        const Relocation& relocation)
     : users_(UsersFilesOf(spec, relocation)),

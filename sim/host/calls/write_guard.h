@@ -17,6 +17,14 @@ namespace gyre {
 // writing.
 bool IsGuarded(uint64_t nr);
 
+// A path that a system call takes as a string, by the positions of the arguments.
+struct PathArgument {
+  int directory;  // negative: the working directory
+  int path;
+  bool needs_content;  // the call reads the file, or changes or renames a file that may be read later
+};
+std::vector<PathArgument> PathArgumentsOf(uint64_t nr);
+
 class WriteGuard {
  public:
   // `directory` is the node's own. `mounts` says which others it would have had for itself.

@@ -12,6 +12,7 @@
 //
 // Only pages that the process has touched are read: the rest of a large reservation is empty, and would be made by
 // reading it. proc(5): pagemap.
+#include "sim/base/file.h"
 #include "sim/host/code/jit_code.h"
 
 #include <dirent.h>
@@ -91,9 +92,7 @@ ScopedFd FileBehind(const Process& process, const Mapping& mapping, int flags) {
     const std::string path = absl::StrCat(directory, "/", entry->d_name);
     struct stat status;
     if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_ino != mapping.inode) continue;
-    char name[4096];
-    const ssize_t length = readlink(path.c_str(), name, sizeof name);
-    if (length <= 0 || std::string_view(name, static_cast<size_t>(length)) != mapping.path) continue;
+    if (const std::string name = LinkTarget(path); name.empty() || name != mapping.path) continue;
     ScopedFd file(open(path.c_str(), flags | O_CLOEXEC));
     if (file.valid()) return file;
   }

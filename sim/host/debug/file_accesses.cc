@@ -18,6 +18,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/host/arch/call_numbers.h"
+#include "sim/host/calls/write_guard.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/source/elf_sections.h"
 #include "sim/host/source/line_table.h"
@@ -25,66 +26,9 @@
 namespace gyre {
 namespace {
 
-constexpr int kNoArgument = -1;
-
-// A renamed or changed file may be read later, so such calls need the content too.
-struct PathCall {
-  uint64_t number;
-  int directory;  // the index of that argument
-  int path;
-  bool needs_content;
-};
-constexpr PathCall kPathCalls[] = {
-    {SYS_access, kNoArgument, 0, false},
-    {SYS_chdir, kNoArgument, 0, false},
-    {SYS_chmod, kNoArgument, 0, true},
-    {SYS_chown, kNoArgument, 0, true},
-    {SYS_chroot, kNoArgument, 0, false},
-    {SYS_creat, kNoArgument, 0, false},
-    {SYS_execve, kNoArgument, 0, true},
-    {SYS_execveat, 0, 1, true},
-    {SYS_faccessat, 0, 1, false},
-    {SYS_faccessat2, 0, 1, false},
-    {SYS_fchmodat, 0, 1, true},
-    {SYS_fchownat, 0, 1, true},
-    {SYS_getxattr, kNoArgument, 0, false},
-    {SYS_inotify_add_watch, kNoArgument, 1, false},
-    {SYS_lgetxattr, kNoArgument, 0, false},
-    {SYS_link, kNoArgument, 0, true},
-    {SYS_link, kNoArgument, 1, false},
-    {SYS_linkat, 0, 1, true},
-    {SYS_linkat, 2, 3, false},
-    {SYS_lstat, kNoArgument, 0, false},
-    {SYS_mkdir, kNoArgument, 0, false},
-    {SYS_mkdirat, 0, 1, false},
-    {SYS_newfstatat, 0, 1, false},
-    {SYS_open, kNoArgument, 0, true},
-    {SYS_openat, 0, 1, true},
-    {SYS_openat2, 0, 1, true},
-    {SYS_readlink, kNoArgument, 0, false},
-    {SYS_readlinkat, 0, 1, false},
-    {SYS_rename, kNoArgument, 0, true},
-    {SYS_rename, kNoArgument, 1, false},
-    {SYS_renameat, 0, 1, true},
-    {SYS_renameat, 2, 3, false},
-    {SYS_renameat2, 0, 1, true},
-    {SYS_renameat2, 2, 3, false},
-    {SYS_rmdir, kNoArgument, 0, false},
-    {SYS_stat, kNoArgument, 0, false},
-    {SYS_statfs, kNoArgument, 0, false},
-    {SYS_statx, 0, 1, false},
-    {SYS_symlink, kNoArgument, 1, false},
-    {SYS_symlinkat, 1, 2, false},
-    {SYS_truncate, kNoArgument, 0, true},
-    {SYS_unlink, kNoArgument, 0, false},
-    {SYS_unlinkat, 0, 1, false},
-    {SYS_utimensat, 0, 1, true},
-};
-
 std::string DirectoryPath(pid_t tid, int directory) {
-  std::error_code ignored;
   const std::string link = directory == AT_FDCWD ? "cwd" : Concat("fd/", directory);
-  return std::filesystem::read_symlink(Concat("/proc/", tid, "/", link), ignored);
+  return LinkTarget(Concat("/proc/", tid, "/", link));
 }
 
 // Calls `visit` for each path of the system call that the thread is about to make, and for each entry of a directory
@@ -101,10 +45,10 @@ void VisitPaths(pid_t tid, absl::FunctionRef<void(const std::string& path, bool 
     for (const std::string& name : names.value_or(std::vector<std::string>()))
       visit(Concat(directory, "/", name), false);
   }
-  for (const PathCall& call : kPathCalls) {
+  for (const PathArgument& call : PathArgumentsOf(number)) {
     std::string path;
-    if (call.number != number || !ReadString(tid, arguments[call.path], PATH_MAX, &path) || path.empty()) continue;
-    const int directory = call.directory == kNoArgument ? AT_FDCWD : static_cast<int>(arguments[call.directory]);
+    if (!ReadString(tid, arguments[call.path], PATH_MAX, &path) || path.empty()) continue;
+    const int directory = call.directory < 0 ? AT_FDCWD : static_cast<int>(arguments[call.directory]);
     if (!path.starts_with('/')) path = Concat(DirectoryPath(tid, directory), "/", path);
     const bool opens = number == SYS_open || number == SYS_openat;
     visit(path, call.needs_content && !(opens && (arguments[call.path + 1] & (O_PATH | O_TRUNC)) != 0));

@@ -20,10 +20,7 @@ namespace {
 
 constexpr size_t kMaxListLength = 4096;  // of lists in the process's memory, which may be corrupt
 
-std::string ExecutableOf(const Thread& thread) {
-  std::error_code ignored;
-  return std::filesystem::read_symlink(Concat("/proc/", thread.tid, "/exe"), ignored);
-}
+std::string ExecutableOf(const Thread& thread) { return LinkTarget(Concat("/proc/", thread.tid, "/exe")); }
 
 // The address of the loader's r_debug, which it stores in the program's dynamic section: ld.so(8). 0 if there is none.
 uint64_t FindDebugHeader(pid_t tid, uint64_t headers, uint64_t count) {
@@ -51,8 +48,7 @@ std::vector<Library> LibrariesAt(pid_t tid, uint64_t debug_header) {
     // The first entry is the program itself, and the vDSO has no file.
     if (i > 0 && ReadString(tid, reinterpret_cast<uint64_t>(entry.l_name), PATH_MAX, &path) &&
         path.find('/') != std::string::npos) {
-      std::error_code ignored;
-      path = std::filesystem::read_symlink(Concat("/proc/", tid, "/cwd"), ignored) / path;
+      path = std::filesystem::path(LinkTarget(Concat("/proc/", tid, "/cwd"))) / path;
       libraries.push_back({path, at, entry.l_addr, reinterpret_cast<uint64_t>(entry.l_ld)});
     }
     at = reinterpret_cast<uint64_t>(entry.l_next);

@@ -63,8 +63,7 @@ bool IsOpaque(const std::string& path) {
 }
 
 std::string ContentForArchive(const std::string& path, mode_t mode) {
-  std::error_code ignored;
-  return S_ISREG(mode) ? ReadFile(path).value_or("") : std::filesystem::read_symlink(path, ignored).string();
+  return S_ISREG(mode) ? ReadFile(path).value_or("") : LinkTarget(path);
 }
 
 void AddToArchive(const std::string& directory, const std::string& target, std::string* archive) {
@@ -89,12 +88,7 @@ bool Create(const std::string& path, mode_t mode, std::string_view content) {
   if (S_ISDIR(mode)) return mkdir(path.c_str(), S_IRWXU) == 0 && chmod(path.c_str(), (mode & 0777) | S_IRWXU) == 0;
   if (!S_ISREG(mode)) return true;
   const ScopedFd file(open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  while (file.valid() && !content.empty()) {
-    const ssize_t written = write(file.get(), content.data(), content.size());
-    if (written < 0 && errno != EINTR) return false;
-    content.remove_prefix(static_cast<size_t>(std::max<ssize_t>(written, 0)));
-  }
-  return file.valid() && fchmod(file.get(), mode & 0777) == 0;
+  return file.valid() && WriteAll(file.get(), content) == 0 && fchmod(file.get(), mode & 0777) == 0;
 }
 
 }  // namespace

@@ -63,8 +63,7 @@ std::optional<CachedModule> CachedModuleOf(const std::filesystem::path& path) {
 
 // The path on the machine. Empty for a program that only embeds Python.
 std::string InterpreterOf(const NodeState& node, const Process& process) {
-  std::error_code error;
-  const std::filesystem::path program = std::filesystem::read_symlink(Concat("/proc/", process.pid, "/exe"), error);
+  const std::filesystem::path program = LinkTarget(Concat("/proc/", process.pid, "/exe"));
   const std::string name = program.filename();
   const bool is_python = name.starts_with("python") && name.find_first_not_of("0123456789.t", 6) == std::string::npos;
   return is_python ? node.MachinePathOf(program) : "";

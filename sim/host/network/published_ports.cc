@@ -39,12 +39,7 @@ uint16_t HostPort(const NodeState& node, const sockaddr_storage& address) {
   return is_host ? ntohs(reinterpret_cast<const sockaddr_in&>(address).sin_port) : 0;  // both families have it there
 }
 
-int ProtocolOf(int socket) {
-  int protocol = 0;
-  socklen_t size = sizeof protocol;
-  getsockopt(socket, SOL_SOCKET, SO_PROTOCOL, &protocol, &size);
-  return protocol;
-}
+int ProtocolOf(int socket) { return SocketOption(socket, SOL_SOCKET, SO_PROTOCOL); }
 
 const PortOfNode* Find(const NodeState& node, int protocol, uint16_t port) {
   if (!SeesPublishedPorts(node) || (protocol != IPPROTO_TCP && protocol != IPPROTO_UDP)) return nullptr;

@@ -40,9 +40,7 @@ bool ReadOwnPort(int socket, uint16_t* port) {
 }
 
 bool IsConnecting(int socket) {
-  tcp_info info{};
-  socklen_t size = sizeof info;
-  return getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) == 0 && info.tcpi_state == TCP_SYN_SENT;
+  return SocketOption<tcp_info>(socket, IPPROTO_TCP, TCP_INFO).tcpi_state == TCP_SYN_SENT;
 }
 
 bool HasConnection(int socket, const ConnectionEnds& ends) {
@@ -53,13 +51,6 @@ bool HasConnection(int socket, const ConnectionEnds& ends) {
 }
 
 }  // namespace
-
-uint64_t CookieOf(int socket) {
-  uint64_t cookie = 0;
-  socklen_t size = sizeof cookie;
-  getsockopt(socket, SOL_SOCKET, SO_COOKIE, &cookie, &size);
-  return cookie;
-}
 
 bool ReadEnds(int socket, const sockaddr_storage* peer, ConnectionEnds* ends) {
   sockaddr_storage other{};

@@ -8,8 +8,17 @@
 
 namespace gyre {
 
+// As getsockopt(2). Zero on an error.
+template <typename T = int>
+T SocketOption(int socket, int level, int name) {
+  T value = {};
+  socklen_t size = sizeof value;
+  getsockopt(socket, level, name, &value, &size);
+  return value;
+}
+
 // A count of the kernel's, by which no two sockets are the same.
-uint64_t CookieOf(int socket);
+inline uint64_t CookieOf(int socket) { return SocketOption<uint64_t>(socket, SOL_SOCKET, SO_COOKIE); }
 
 // The ends of the socket's connection, or of one to `peer` that is about to begin (null: the one there is). False if
 // there is none.

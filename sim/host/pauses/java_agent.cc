@@ -29,8 +29,7 @@ constexpr size_t kMaxAgentText = 4096;
 
 // A runtime that jlink has reduced may lack the library that loads agents, and would not start.
 bool IsJavaWithAgents(pid_t pid) {
-  std::error_code error;
-  const std::filesystem::path program = std::filesystem::read_symlink(absl::StrCat("/proc/", pid, "/exe"), error);
+  const std::filesystem::path program = LinkTarget(absl::StrCat("/proc/", pid, "/exe"));
   const std::string home = program.parent_path().parent_path();
   return program.filename() == "java" && Exists(absl::StrCat("/proc/", pid, "/root", home, "/lib/libinstrument.so"));
 }

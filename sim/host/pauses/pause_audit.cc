@@ -2,6 +2,7 @@
 // counter has counted, a JavaScript frame was readable, or the user's code has breakpoints or Java sites. A process
 // with one thread needs no proof, because others can observe it only at its system calls.
 #include "sim/host/pauses/pause_audit.h"
+#include "sim/base/file.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -19,10 +20,7 @@ namespace {
 constexpr uint64_t kCallsOfScripts[] = {SYS_getcwd, SYS_ioctl, SYS_openat, SYS_statx, SYS_write};
 constexpr int kMaxStacksRead = 300;
 
-std::filesystem::path ExecutableOf(const Process& process) {
-  std::error_code error;
-  return std::filesystem::read_symlink(Concat("/proc/", process.pid, "/exe"), error);
-}
+std::filesystem::path ExecutableOf(const Process& process) { return LinkTarget(Concat("/proc/", process.pid, "/exe")); }
 
 }  // namespace
 

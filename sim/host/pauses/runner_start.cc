@@ -11,6 +11,7 @@
 // The code between the last load and that sign belongs to the test too. So a calibration run finds the final count, and
 // later runs end their start at that load. If the program has changed, the sign itself ends the start.
 #include "sim/host/pauses/runner_start.h"
+#include "sim/base/file.h"
 
 #include <elf.h>
 #include <fcntl.h>
@@ -54,8 +55,7 @@ bool IsNamedLikeTest(std::string_view path) {
 }
 
 std::string LinkOf(const Thread& thread, std::string_view name) {
-  std::error_code error;
-  return std::filesystem::read_symlink(Concat("/proc/", thread.tid, "/", name), error);
+  return LinkTarget(Concat("/proc/", thread.tid, "/", name));
 }
 
 uint64_t AddressOfRandomBytes(const Thread& thread) {

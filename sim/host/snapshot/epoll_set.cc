@@ -1,5 +1,6 @@
 #include "sim/host/snapshot/epoll_set.h"
 
+#include <fcntl.h>
 #include <linux/kcmp.h>
 #include <sched.h>
 #include <sys/epoll.h>

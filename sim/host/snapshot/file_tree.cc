@@ -12,6 +12,7 @@
 #include <filesystem>
 
 #include "absl/strings/str_split.h"
+#include "sim/base/file.h"
 #include "sim/host/disk/file_content.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/snapshot/proc_text.h"

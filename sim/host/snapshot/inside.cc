@@ -10,6 +10,7 @@
 #include <memory>
 #include <vector>
 
+#include "sim/base/file.h"
 #include "sim/host/snapshot/proc_text.h"
 
 namespace gyre::snapshot {

@@ -54,7 +54,7 @@ void ReadConnection(int socket, const tcp_info& info, IpSocket* saved, Attempt& 
   ReadEnds(socket, &saved->peer.address, &saved->ends);
 
   SetTcp(socket, TCP_REPAIR, TCP_REPAIR_ON, attempt);
-  const auto get = [&](int name) { return static_cast<uint32_t>(GetIntOption(socket, IPPROTO_TCP, name)); };
+  const auto get = [&](int name) { return static_cast<uint32_t>(SocketOption(socket, IPPROTO_TCP, name)); };
   SetTcp(socket, TCP_REPAIR_QUEUE, TCP_SEND_QUEUE, attempt);
   saved->send_number = get(TCP_QUEUE_SEQ) - (state == TCP_SYN_SENT || state == TCP_FIN_WAIT2 ? 1 : 0);
   SetTcp(socket, TCP_REPAIR_QUEUE, TCP_RECV_QUEUE, attempt);

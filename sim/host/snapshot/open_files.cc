@@ -14,7 +14,9 @@
 #include <climits>
 #include <utility>
 
+#include "sim/base/file.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/network/socket_ends.h"
 #include "sim/host/snapshot/proc_text.h"
 #include "sim/host/tracee/descriptors.h"
 
@@ -175,7 +177,7 @@ void OpenFiles::SaveOpened(File& file, const Inside& inside) {
     SavePipe(file, inside);
   } else if (file.path.starts_with("socket:")) {
     file.kind = Kind::kSocket;
-    const int family = GetIntOption(file.descriptor, SOL_SOCKET, SO_DOMAIN);
+    const int family = SocketOption(file.descriptor, SOL_SOCKET, SO_DOMAIN);
     if (family == AF_INET || family == AF_INET6) return ip_sockets_.Save(file.descriptor, file.status.st_ino, inside);
     if (family != AF_UNIX) return inside.attempt.Decline("a socket that is neither IP nor Unix");
     if (ToNumber(Field(file.info, "scm_fds")) != 0)

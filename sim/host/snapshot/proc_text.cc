@@ -15,12 +15,6 @@ std::string ProcPath(pid_t pid, std::string_view name) { return Concat("/proc/",
 
 std::string ReadProc(pid_t pid, std::string_view name) { return ReadFile(ProcPath(pid, name)).value_or(""); }
 
-std::string LinkTarget(const std::string& path, int directory) {
-  char target[PATH_MAX];
-  const ssize_t size = readlinkat(directory, path.c_str(), target, sizeof target);
-  return size < 0 ? "" : std::string(target, static_cast<size_t>(size));
-}
-
 std::string Field(const std::string& text, std::string_view name) {
   const size_t line = Concat("\n", text).find(Concat("\n", name, ":"));
   if (line == std::string::npos) return "";

@@ -1,7 +1,6 @@
 // Reads and parses the text files of /proc: proc(5).
 #pragma once
 
-#include <fcntl.h>
 #include <sys/types.h>
 
 #include <cstdint>
@@ -15,9 +14,8 @@ namespace gyre::snapshot {
 inline constexpr std::string_view kDeletedSuffix = " (deleted)";
 
 std::string ProcPath(pid_t pid, std::string_view name);
-// Both return an empty string on an error.
+// Returns an empty string on an error.
 std::string ReadProc(pid_t pid, std::string_view name);
-std::string LinkTarget(const std::string& path, int directory = AT_FDCWD);
 
 // The rest of the line that begins with "`name`:", without leading blanks.
 std::string Field(const std::string& text, std::string_view name);

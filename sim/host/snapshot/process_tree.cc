@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "sim/base/file.h"
 #include "sim/host/snapshot/proc_text.h"
 #include "sim/host/snapshot/remote_calls.h"
 

@@ -7,6 +7,7 @@
 
 #include <climits>
 
+#include "sim/base/file.h"
 #include "sim/host/calls/call_filter.h"
 #include "sim/host/snapshot/proc_text.h"
 #include "sim/host/snapshot/process_tree.h"

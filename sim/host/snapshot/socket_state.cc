@@ -8,6 +8,8 @@
 
 #include <utility>
 
+#include "sim/host/network/socket_ends.h"
+
 namespace gyre::snapshot {
 namespace {
 
@@ -46,7 +48,7 @@ bool IsBufferSize(int level, int name) { return level == SOL_SOCKET && (name == 
 
 void ReadOptions(int socket, SocketState* state, Attempt& attempt) {
   constexpr int kSendLock = 1, kReceiveLock = 2;
-  const int locks = GetIntOption(socket, SOL_SOCKET, SO_BUF_LOCK);
+  const int locks = SocketOption(socket, SOL_SOCKET, SO_BUF_LOCK);
   const ScopedFd fresh = state->Create(attempt);
   for (const auto& [level, names] : SavedOptions()) {
     for (const int name : names) {
@@ -68,13 +70,6 @@ void ReadOptions(int socket, SocketState* state, Attempt& attempt) {
 
 }  // namespace
 
-int GetIntOption(int socket, int level, int name) {
-  int value = 0;
-  socklen_t size = sizeof value;
-  getsockopt(socket, level, name, &value, &size);
-  return value;
-}
-
 void SetIntOption(int socket, int level, int name, int value, Attempt& attempt) {
   attempt.Check(setsockopt(socket, level, name, &value, sizeof value), Concat("socket option ", level, "/", name));
 }
@@ -87,10 +82,10 @@ int PollNow(int file) {
 
 SocketState SocketState::Read(int socket, Attempt& attempt) {
   SocketState state;
-  state.family = GetIntOption(socket, SOL_SOCKET, SO_DOMAIN);
-  state.type = GetIntOption(socket, SOL_SOCKET, SO_TYPE);
-  state.protocol = GetIntOption(socket, SOL_SOCKET, SO_PROTOCOL);
-  state.is_listening = GetIntOption(socket, SOL_SOCKET, SO_ACCEPTCONN) != 0;
+  state.family = SocketOption(socket, SOL_SOCKET, SO_DOMAIN);
+  state.type = SocketOption(socket, SOL_SOCKET, SO_TYPE);
+  state.protocol = SocketOption(socket, SOL_SOCKET, SO_PROTOCOL);
+  state.is_listening = SocketOption(socket, SOL_SOCKET, SO_ACCEPTCONN) != 0;
   state.own.size = state.peer.size = sizeof(sockaddr_storage);
   getsockname(socket, state.own.get(), &state.own.size);
   if (getpeername(socket, state.peer.get(), &state.peer.size) != 0) state.peer.size = 0;

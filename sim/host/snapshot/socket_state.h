@@ -46,7 +46,6 @@ struct SocketState {
   int backlog = 0;
 };
 
-int GetIntOption(int socket, int level, int name);
 void SetIntOption(int socket, int level, int name, int value, Attempt& attempt);
 // The events of poll(2) that the file has now.
 int PollNow(int file);

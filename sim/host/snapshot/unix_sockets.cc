@@ -12,6 +12,8 @@
 #include <filesystem>
 #include <utility>
 
+#include "sim/host/network/socket_ends.h"
+
 namespace gyre::snapshot {
 namespace {
 
@@ -19,12 +21,7 @@ constexpr unsigned long kOpenSocketFile = SIOCPROTOPRIVATE;  // SIOCUNIXFILE; li
 
 bool HasName(const SocketName& name) { return name.size > sizeof(sa_family_t); }
 
-uint64_t NetworkOf(int socket) {
-  uint64_t cookie = 0;
-  socklen_t size = sizeof cookie;
-  getsockopt(socket, SOL_SOCKET, SO_NETNS_COOKIE, &cookie, &size);
-  return cookie;
-}
+uint64_t NetworkOf(int socket) { return SocketOption<uint64_t>(socket, SOL_SOCKET, SO_NETNS_COOKIE); }
 
 // Empty for an abstract name.
 std::string PathIn(const SocketName& name) { return reinterpret_cast<const sockaddr_un*>(name.get())->sun_path; }
@@ -81,7 +78,7 @@ void UnixSockets::Save(int socket, uint64_t inode, const FileTree& tree, const I
   }
   AskKernel(inode, &saved, inside.attempt);
   if (saved.is_connected && (PollNow(socket) & POLLOUT) == 0) inside.attempt.Decline("a full Unix socket");
-  if (!saved.unread.empty() && GetIntOption(socket, SOL_SOCKET, SO_PASSCRED) != 0) {
+  if (!saved.unread.empty() && SocketOption(socket, SOL_SOCKET, SO_PASSCRED) != 0) {
     inside.attempt.Decline("a socket with unread ancillary data");
   }
   if (const std::string name = PathIn(saved.own); !name.empty()) {

@@ -22,10 +22,7 @@ std::string InlineMappings(std::u16string_view script) {
   std::string text;
   if (!absl::Base64Unescape(std::string(digits.begin(), digits.end()), &text)) return "";
   const Json map = ParseJson(text).value_or(Json());
-  const Json* sources = map.Find("sources");
-  const Json* mappings = map.Find("mappings");
-  const bool has_one_source = sources != nullptr && sources->is_array() && sources->AsArray().size() == 1;
-  return has_one_source && mappings != nullptr && mappings->is_string() ? mappings->AsString() : "";
+  return map.ArrayField("sources").size() == 1 ? map.StringField("mappings") : "";
 }
 
 // Each digit has five bits and a continuation bit. The lowest bit of a number is its sign.

@@ -2,6 +2,7 @@
 // offset of its bytecode. The function's source position table maps that offset to a character of the script. Optimized
 // code has such a table for its instructions. Baseline code has none, and gets the first line of its function.
 #include "sim/host/source/v8_frames.h"
+#include "sim/base/hex.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -140,9 +141,8 @@ class V8Heap {
   // The result has no file if the script is not wanted.
   SourceLine LineOf(ScriptPlace place, FileFilter is_wanted) const {
     const auto [script, position] = place;
-    std::string file;
-    for (const char16_t unit : Text(Field(script, "class_Script__name"))) AppendUtf8(unit, &file);
-    if (file.starts_with("file://")) file.erase(0, std::strlen("file://"));
+    std::string file = Utf8Of(Text(Field(script, "class_Script__name")));
+    if (file.starts_with("file://")) file = PercentDecoded(file.substr(std::strlen("file://")));  // an ES module
     file = WithOriginalPaths(std::move(file));
     if (file.empty() || file.starts_with("node:") || !is_wanted(file)) return {};
     const std::u16string source = Text(Field(script, "class_Script__source"));

@@ -111,10 +111,7 @@ absl::StatusOr<Channels> MakeChannels() {
 }
 
 pid_t WaitFor(pid_t pid, int& status, int flags = 0) {
-  pid_t got;
-  do {
-    got = waitpid(pid, &status, flags | __WALL);
-  } while (got < 0 && errno == EINTR);
+  const pid_t got = TEMP_FAILURE_RETRY(waitpid(pid, &status, flags | __WALL));
   return got;
 }
 
@@ -280,10 +277,7 @@ absl::Status Birth::Go() {
 
 std::optional<SetupReport> Birth::NextReport() {
   SetupReport report;
-  ssize_t got;
-  do {
-    got = read(report_read_.get(), &report, sizeof report);
-  } while (got < 0 && errno == EINTR);
+  const ssize_t got = TEMP_FAILURE_RETRY(read(report_read_.get(), &report, sizeof report));
   if (got != static_cast<ssize_t>(sizeof report)) return std::nullopt;
   return report;
 }

@@ -10,6 +10,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/open_in_root.h"
+#include "sim/base/project.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
 
@@ -18,16 +19,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Empty if there is no such file.
-std::string CanonicalPath(const std::string& path) {
-  std::error_code error;
-  return fs::canonical(path, error).string();
-}
-
 // Where the image has the directory; empty if it has none, or a link there.
 std::string DirectoryIn(const std::string& root, const std::string& path) {
   const std::string whole = fs::path(root + path).lexically_normal().string();
-  return CanonicalPath(whole) == whole && fs::is_directory(whole) ? whole : "";
+  return RealPathOf(whole) == whole && fs::is_directory(whole) ? whole : "";
 }
 
 // Docker fills an empty volume from the image of any container that mounts it.
@@ -54,7 +49,7 @@ void SharedVolumes::Add(const Container& container) {
   for (const Mount& mount : container.mounts) {
     struct stat status;
     if (mount.kind != Mount::Kind::kFiles || stat(mount.source.c_str(), &status) != 0) continue;
-    if (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) devices_[CanonicalPath(mount.source)] = status.st_dev;
+    if (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) devices_[RealPathOf(mount.source)] = status.st_dev;
   }
 }
 
@@ -63,7 +58,7 @@ void SharedVolumes::AddLater(const Container& container) {
   for (const Mount& mount : container.mounts) {
     struct stat status;
     if (mount.kind == Mount::Kind::kFiles && stat(mount.source.c_str(), &status) == 0 && S_ISDIR(status.st_mode)) {
-      devices_[CanonicalPath(mount.source)] = status.st_dev;
+      devices_[RealPathOf(mount.source)] = status.st_dev;
     }
     const Key key = Locate(mount).first;
     if (key.second.empty()) continue;
@@ -82,7 +77,7 @@ void SharedVolumes::AddLater(const Container& container) {
 
 std::pair<SharedVolumes::Key, std::string> SharedVolumes::Locate(const Mount& mount) const {
   if (mount.kind != Mount::Kind::kFiles) return {{mount.kind, mount.source}, mount.subpath};
-  const auto own = devices_.find(CanonicalPath(mount.source));
+  const auto own = devices_.find(RealPathOf(mount.source));
   if (own == devices_.end()) return {{mount.kind, ""}, ""};
   const std::string& path = own->first;
   for (size_t slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1)) {

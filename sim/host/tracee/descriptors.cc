@@ -10,6 +10,7 @@
 // One poll asks for all threads that wait: ours for those of the node, a thread's, which is two stops, for those of its
 // process. The answers are kept until a thread of the node runs, or we write to stdin or show a timer: between two
 // stops the same is asked twice, by the call and before the node counts as quiescent.
+#include "sim/base/file.h"
 #include "sim/host/tracee/descriptors.h"
 
 #include <dirent.h>
@@ -233,9 +234,7 @@ bool IsNamed(const Process& process, int fd, const char* name) {
   bool denied;
   const std::shared_ptr<DescriptorCopy> copy = CopyOf(process, fd, &denied);
   if (!denied) return copy != nullptr && copy->anonymous_name() == name;
-  char target[32] = {};
-  const std::string link = PathOf(process, "fd", fd);
-  return readlink(link.c_str(), target, sizeof target - 1) > 0 && std::strcmp(target, name) == 0;
+  return LinkTarget(PathOf(process, "fd", fd)) == name;
 }
 
 ScopedFd SeeDescriptor(const Process& process, int fd) {

@@ -71,10 +71,7 @@ bool StdinPipe::FeedPiece(uint64_t limit) {
   const std::string& line = lines_.front();
   const uint64_t size = std::min(limit, line.size() - front_sent_);
   if (size == 0) return false;
-  ssize_t written;
-  do {
-    written = write(write_.get(), line.data() + front_sent_, size);
-  } while (written < 0 && errno == EINTR);
+  const ssize_t written = TEMP_FAILURE_RETRY(write(write_.get(), line.data() + front_sent_, size));
   if (written <= 0) return false;
   front_sent_ += static_cast<uint64_t>(written);
   in_pipe_ += static_cast<uint64_t>(written);
@@ -167,10 +164,7 @@ uint64_t OutputPipe::TakeDropped() { return std::exchange(dropped_, 0); }
 uint64_t OutputPipe::ReadOnce() {
   // Not initialized, so that a short run touches only the pages that it uses.
   static thread_local const auto buffer = std::make_unique_for_overwrite<char[]>(kPipeBytes);
-  ssize_t got;
-  do {
-    got = read(read_.get(), buffer.get(), kPipeBytes);
-  } while (got < 0 && errno == EINTR);
+  const ssize_t got = TEMP_FAILURE_RETRY(read(read_.get(), buffer.get(), kPipeBytes));
   if (got <= 0) return 0;
   Append(buffer.get(), static_cast<size_t>(got));
   return static_cast<uint64_t>(got);

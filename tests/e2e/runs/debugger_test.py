@@ -190,6 +190,10 @@ class LookIn(runs.RunsTestCase):
     def test_stacks_of_javascript_and_java(self):
         self.write("nap.js", "const nap = () =>\n  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000);\nnap();\n")
         self.assert_stacks(r"nap.js:2\n.*nap.js:3\n", "node", "nap.js")
+        # V8 names an ES module by a URL, and a script in UTF-16.
+        for name in "my nap 😀.mjs", "my%20nap 😀.js":
+            self.write(name, self.read(self.path("nap.js")))
+            self.assert_stacks(rf"{name}:2\n", "node", name)
         self.write("Nap.java", "class Nap {\n  public static void main(String[] a) throws Exception {\n    Thread.sleep(3000);\n  }\n}\n")
         subprocess.run(["javac", "Nap.java"], cwd=self.scratch, check=True)
         self.assert_stacks(r"at Nap.main\(Nap.java:3\)", "java", "-cp", ".", "Nap")

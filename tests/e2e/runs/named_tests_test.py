@@ -47,9 +47,11 @@ class NamedTests(runs.RunsTestCase):
         self.write("gyre.toml", FILE)
 
     def test_list_however_the_file_was_saved(self) -> None:
-        for encoding, newline in ("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n"), ("utf-8", "\r"):
+        for encoding, newline in ("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("utf-8", "\r"):
             pathlib.Path(self.path("gyre.toml")).write_bytes(FILE.replace("\n", newline).encode(encoding))
             self.assertEqual(self.gyre("test", status=254).out, LIST)
+        pathlib.Path(self.path("gyre.toml")).write_bytes(FILE.encode("utf-16"))
+        self.assertRegex(self.gyre("test", status=254).err, r"gyre.toml: line 1 is not UTF-8 text;[^.]*iconv")
 
     def test_a_name_is_its_options(self) -> None:
         typed = self.gyre("test", "-w", "echo", "--bin", "echo/echo.py", "--node-count", 2, "--time-limit", 0.3, "--seed", 7)

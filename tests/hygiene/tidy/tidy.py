@@ -46,7 +46,7 @@ MAY_INCLUDE = {
     **{room: LAYERS[:number] for number, room in enumerate(LAYERS)},
     "sim/host": ["sim/base", "sim/history"] + NODE + HOST,
     **{room: ["sim/base", "sim/history"] + NODE + HOST[:number] for number, room in enumerate(HOST)},
-    "sim/init": [],
+    "sim/init": ["sim/base/utf8.h"],
     "sim/loop": LAYERS[:-1] + ["sim/init/restart_policy.h"],
     "sim/voidstar": [],
     "sim/services": ["sim/base", "sim/history", "sim/nodes"],

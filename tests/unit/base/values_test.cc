@@ -123,5 +123,30 @@ TEST_CASE("UTF-8 agrees with simdjson on every start and all edges") {
   CHECK(FirstInvalidUtf8("a\xc3\xa9\xff") == 3);
 }
 
+TEST_CASE("UTF-8 is encoded, measured and cut by characters") {
+  CHECK(Utf8Of(u"aé€😀") == "aé€😀");
+  CHECK(Utf8Of(u"a\xd83d") == "a");
+  CHECK(Utf8SequenceLength("€a") == 3);
+  CHECK(Utf8SequenceLength("\xe2\x82") == 0);
+  CHECK(WidthOf("aé€😀\xff") == 5);
+  CHECK(Utf8Prefix("aé€", 5) == "aé");
+  CHECK(Utf8Prefix("aé€", 6) == "aé€");
+  CHECK(Utf8Prefix("€", 2).empty());
+}
+
+TEST_CASE("a lenient reader gets an empty value for a field that is missing or of another kind") {
+  const Json json = *ParseJson(R"({"s": "a", "l": [1, "c"], "i": 7, "o": {"s": "b"}})");
+  CHECK(json.StringField("s") + json.Field("o").StringField("s") == "ab");
+  CHECK(json.ArrayField("l") == Json::Array{1, "c"});
+  CHECK(json.StringsField("l") == std::vector<std::string>{"c"});
+  CHECK(json.IntField("i") == 7);
+  for (const char* name : {"o", "missing"}) {
+    CHECK(json.StringField(name).empty());
+    CHECK(json.ArrayField(name).empty());
+    CHECK(json.IntField(name) == 0);
+    CHECK(json.Field(name).Field("missing").is_null());
+  }
+}
+
 }  // namespace
 }  // namespace gyre::values_test

@@ -21,30 +21,6 @@ std::string WithLineEnds(std::string_view end) {
   return text;
 }
 
-// The file in UTF-16. Its only letters beyond ASCII are ü, ß and the face.
-std::string Utf16(bool is_little, bool has_mark) {
-  std::string text;
-  const auto put = [&](int unit) {
-    const char high = static_cast<char>(unit >> 8);
-    const char low = static_cast<char>(unit & 255);
-    text += is_little ? std::string{low, high} : std::string{high, low};
-  };
-  if (has_mark) put(0xfeff);
-  for (size_t i = 0; i < kFile.size(); ++i) {
-    const auto byte = static_cast<uint8_t>(kFile[i]);
-    if (byte < 0x80) {
-      put(byte);
-    } else if (byte == 0xc3) {
-      put(static_cast<uint8_t>(kFile[++i]) == 0xbc ? 0xfc : 0xdf);
-    } else {
-      put(0xd83d);
-      put(0xde00);
-      i += 3;
-    }
-  }
-  return text;
-}
-
 TEST_CASE("files come as people save them") {
   const compose_test::Project project;
   const std::string files[] = {kFile,
@@ -52,10 +28,6 @@ TEST_CASE("files come as people save them") {
                                WithLineEnds("\r"),
                                "\xef\xbb\xbf" + kFile,
                                "\xef\xbb\xbf" + WithLineEnds("\r\n"),
-                               Utf16(true, true),
-                               Utf16(false, true),
-                               Utf16(true, false),
-                               Utf16(false, false),
                                "---\n" + kFile + "...\n",
                                "%YAML 1.2\n---\n" + kFile,
                                kFile.substr(0, kFile.size() - 1)};
@@ -77,6 +49,7 @@ TEST_CASE("what is wrong with a file") {
       {"services:\n", "@no-services-2"},
       {"- a\n", "@file-map-services"},
       {"services:\n  a:\n    image: gr\xfc\xdf\n", "@line-byte-not-text"},
+      {std::string("\xff\xfes\0e\0", 6), "@line-not-text-utf-16"},
       {"services:\n\ta:\n\t\timage: app\n", "@tab-indents-line-takes"},
       {"version:\u00a0'3'\nservices: {}\n", "@line-no-break-space"},
       {"```yaml\nservices: {}\n", "@belongs-markdown-remove-line"},

@@ -17,8 +17,8 @@ TIMES: list[Callable[[int], Any]] = [
     lambda t: f"{t}s" if t % 2 else f"{t}000ms", lambda t: f"2025-03-04T11:00:01.{t:09}Z",
     lambda t: f"2025-03-04 {10 + t % 2}:00:{t:02},5+0{t % 2}:00"]
 SAVINGS: list[Callable[[str], bytes]] = [
-    str.encode, lambda text: text.encode("utf-8-sig"), lambda text: text.replace("\n", "\r\n").encode("utf-16"),
-    lambda text: text.encode("utf-16-be"), lambda text: text.replace("\n", "\r").encode(),
+    str.encode, lambda text: text.encode("utf-8-sig"), lambda text: text.replace("\n", "\r\n").encode("utf-8-sig"),
+    lambda text: text.replace("\n", "\r").encode(),
     lambda text: ("\n" + text.replace("\n", " \n\n").rstrip()).encode()]
 
 
@@ -108,7 +108,9 @@ class Files(unittest.TestCase):
     def test_refusals(self) -> None:
         header = "process;f;value;start;end\n"
         rows: list[tuple[str | bytes, Message]] = [
-            (gzip.compress(b"{}", mtime=0), Message("compressed-gzip-unpack-first")),
+            (gzip.compress(b"{}", mtime=0), Message("history-not-utf-8")),
+            *((text.encode(encoding), Message("history-not-utf-8")) for text in spellings(2)[::6]
+              for encoding in ("utf-16", "utf-16-le", "utf-16-be")),
             ("{:valid? true}", Message("results-run-give-history")),
             ("{'type': 'ok'}", Message("json-no-single-quotes")),
             ('[{"type": "ok"},\n', Message("line-file-ends-before")),

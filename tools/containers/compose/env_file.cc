@@ -1,6 +1,7 @@
 // Parses .env and env_file as Docker does: NAME=value, multi-line quotes, `export` and comments.
 
 #include "absl/strings/ascii.h"
+#include "sim/base/utf8.h"
 #include "tools/base/console.h"
 #include "tools/containers/compose/project_limits.h"
 #include "tools/containers/compose/variables.h"
@@ -28,11 +29,6 @@ std::optional<char32_t> OctalEscape(std::string_view text) {
     code = code * 8 + static_cast<char32_t>(digit - '0');
   }
   return code <= 0xff ? std::optional(code) : std::nullopt;
-}
-
-std::string Latin1AsUtf8(char32_t code) {
-  if (code < 0x80) return {static_cast<char>(code)};
-  return {static_cast<char>(0xc0 | code >> 6), static_cast<char>(0x80 | (code & 0x3f))};
 }
 
 class EnvFile {
@@ -130,7 +126,7 @@ class EnvFile {
       } else if (quote == '"' && std::string_view("abfnrtv\\").find(next) != std::string_view::npos) {
         value += Unescaped(next);
       } else if (const std::optional<char32_t> code = quote == '"' ? OctalEscape(text_.substr(i)) : std::nullopt) {
-        value += Latin1AsUtf8(*code);
+        AppendUtf8(*code, &value);
         i += 3;
       } else {
         value += {'\\', next};

@@ -18,10 +18,7 @@ FileStream::FileStream(int fd, std::string name) : fd_(fd), name_(std::move(name
 }
 
 absl::StatusOr<std::string_view> FileStream::Next() {
-  ssize_t got;
-  do {
-    got = read(fd_, buffer_.data(), buffer_.size());
-  } while (got < 0 && errno == EINTR);
+  const ssize_t got = TEMP_FAILURE_RETRY(read(fd_, buffer_.data(), buffer_.size()));
   if (got < 0) return FileError("read", name_, errno);
   position_ += static_cast<uint64_t>(got);
   return std::string_view(buffer_.data(), static_cast<size_t>(got));

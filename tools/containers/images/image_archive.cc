@@ -83,26 +83,6 @@ absl::Status UseOne(const std::string& name, ByteStream& file, Descriptions* des
 
 std::string Normal(const std::filesystem::path& name) { return name.lexically_normal().string(); }
 
-const std::string& TextIn(const Json& json, std::string_view name) {
-  static const std::string empty;
-  const Json* const value = json.Find(name);
-  return value != nullptr && value->is_string() ? value->AsString() : empty;
-}
-
-const Json::Array& ArrayIn(const Json& json, std::string_view name) {
-  static const Json::Array empty;
-  const Json* const value = json.Find(name);
-  return value != nullptr && value->is_array() ? value->AsArray() : empty;
-}
-
-std::vector<std::string> TextsIn(const Json& json, std::string_view name) {
-  std::vector<std::string> texts;
-  for (const Json& each : ArrayIn(json, name)) {
-    if (each.is_string()) texts.push_back(each.AsString());
-  }
-  return texts;
-}
-
 // Maps a digest such as "sha256:4c1a..." to its file: blobs/sha256/4c1a... in an OCI layout, or 4c1a... in Podman's
 // directory format.
 using FileOfDigest = std::string (*)(const std::string& digest);
@@ -115,8 +95,7 @@ absl::Status NoArchiveOfImages() {
 
 // 0 for the baseline of a CPU architecture, and higher for variants that need more CPU features.
 int VariantRank(const Json& descriptor) {
-  const Json* const platform = descriptor.Find("platform");
-  const std::string variant = platform == nullptr ? "" : TextIn(*platform, "variant");
+  const std::string& variant = descriptor.Field("platform").StringField("variant");
   constexpr std::string_view kVariants[] = {"v2", "v3", "v4"};  // of amd64
   if (variant.empty() || variant == "v1" || variant == "v8") return 0;
   return 1 + static_cast<int>(std::find(std::begin(kVariants), std::end(kVariants), variant) - std::begin(kVariants));
@@ -124,13 +103,13 @@ int VariantRank(const Json& descriptor) {
 
 // Whether a descriptor or a manifest stands for a signature, an attestation or another artifact, not for an image.
 bool IsArtifact(const Json& json) {
-  const Json* const annotations = json.Find("annotations");
-  if (annotations != nullptr && (annotations->Find("io.containerd.manifest.subject") != nullptr ||
-                                 TextIn(*annotations, "vnd.docker.reference.type") == "attestation-manifest")) {
+  const Json& annotations = json.Field("annotations");
+  if (annotations.Find("io.containerd.manifest.subject") != nullptr ||
+      annotations.StringField("vnd.docker.reference.type") == "attestation-manifest") {
     return true;
   }
   const Json* const config = json.Find("config");
-  const std::string& type = config == nullptr ? TextIn(json, "artifactType") : TextIn(*config, "mediaType");
+  const std::string& type = config == nullptr ? json.StringField("artifactType") : config->StringField("mediaType");
   return !type.empty() && type.find(".image.") == std::string::npos;
 }
 
@@ -173,7 +152,8 @@ class Finder {
     if (!manifests.ok()) return manifests.status();
     if (!manifests->is_array()) return AddManifest(*manifests, {}, {}, DigitsOf);
     for (const Json& each : manifests->AsArray()) {
-      absl::Status status = Add(TextIn(each, "Config"), TextsIn(each, "RepoTags"), {}, TextsIn(each, "Layers"));
+      absl::Status status =
+          Add(each.StringField("Config"), each.StringsField("RepoTags"), {}, each.StringsField("Layers"));
       if (!status.ok()) return status;
     }
     return absl::OkStatus();
@@ -184,7 +164,7 @@ class Finder {
     const absl::StatusOr<Json> index = Read(file);
     if (!index.ok()) return index.status();
     std::vector<const Json*> descriptors;
-    for (const Json& each : ArrayIn(*index, "manifests")) descriptors.push_back(&each);
+    for (const Json& each : index->ArrayField("manifests")) descriptors.push_back(&each);
     std::stable_sort(descriptors.begin(), descriptors.end(),
                      [](const Json* a, const Json* b) { return VariantRank(*a) < VariantRank(*b); });
     std::map<std::vector<std::string>, int> taken;  // names -> the rank of the variant that has them
@@ -209,7 +189,7 @@ class Finder {
     if (!has(BlobOf(digest))) return BlobOf(digest);
     const absl::StatusOr<Json> manifest = Read(BlobOf(digest));
     const Json* const config = manifest.ok() && !IsArtifact(*manifest) ? manifest->Find("config") : nullptr;
-    return config == nullptr || has(BlobOf(TextIn(*config, "digest"))) ? "" : BlobOf(TextIn(*config, "digest"));
+    return config == nullptr || has(BlobOf(config->StringField("digest"))) ? "" : BlobOf(config->StringField("digest"));
   }
 
   absl::Status ReadManifest(const Json& descriptor, const std::vector<std::string>& names,
@@ -217,7 +197,7 @@ class Finder {
     constexpr size_t kMaxIndexDepth = 8;
     if (pins.size() == kMaxIndexDepth) return absl::DataLossError("its indexes are nested too deeply or form a cycle");
     // An image's own index lists all platforms of the registry, and the archive has only those that were pulled.
-    const std::string missing = MissingFileOf(TextIn(descriptor, "digest"));
+    const std::string missing = MissingFileOf(descriptor.StringField("digest"));
     const Json* const platform = descriptor.Find("platform");
     std::vector<std::string>* const others = missing.empty() ? &others_ : &listed_others_;
     if (platform != nullptr && !IsOurs(*platform, others)) return absl::OkStatus();
@@ -225,7 +205,7 @@ class Finder {
       left_out_.Update(Read(missing).status());
       return absl::OkStatus();
     }
-    pins.push_back(TextIn(descriptor, "digest"));
+    pins.push_back(descriptor.StringField("digest"));
     const std::string file = BlobOf(pins.back());
     const absl::StatusOr<Json> manifest = Read(file);
     if (!manifest.ok()) return manifest.status();
@@ -238,8 +218,8 @@ class Finder {
     const Json* const config = manifest.Find("config");
     if (config == nullptr) return absl::DataLossError("one of its manifests names no configuration");
     std::vector<std::string> layers;
-    for (const Json& layer : ArrayIn(manifest, "layers")) layers.push_back(file_of(TextIn(layer, "digest")));
-    return Add(file_of(TextIn(*config, "digest")), names, pins, layers);
+    for (const Json& layer : manifest.ArrayField("layers")) layers.push_back(file_of(layer.StringField("digest")));
+    return Add(file_of(config->StringField("digest")), names, pins, layers);
   }
 
   // containerd writes the full name in its own annotation. Podman writes the full name in the OCI annotation, where
@@ -247,16 +227,16 @@ class Finder {
   static std::vector<std::string> NamesOf(const Json& descriptor) {
     const Json* const annotations = descriptor.Find("annotations");
     if (annotations == nullptr) return {};
-    if (const std::string& name = TextIn(*annotations, "io.containerd.image.name"); !name.empty()) return {name};
-    const std::string& name = TextIn(*annotations, "org.opencontainers.image.ref.name");
+    if (const std::string& name = annotations->StringField("io.containerd.image.name"); !name.empty()) return {name};
+    const std::string& name = annotations->StringField("org.opencontainers.image.ref.name");
     if (name.empty()) return {};
     return {name.find_first_of(":/") == std::string::npos ? Concat(":", name) : name};
   }
 
   // Adds a foreign platform to `others`. A manifest without a known architecture is a statement about another manifest.
   static bool IsOurs(const Json& platform, std::vector<std::string>* others) {
-    const std::string& processor = TextIn(platform, "architecture");
-    const std::string& system = TextIn(platform, "os");
+    const std::string& processor = platform.StringField("architecture");
+    const std::string& system = platform.StringField("os");
     const bool is_linux = system == "linux" || system.empty();
     if (processor == kArchitecture && is_linux) return true;
     if (processor == "unknown" || processor.empty()) return false;

@@ -19,31 +19,14 @@ absl::StatusOr<Json> Parsed(const std::string& text) {
   return json;
 }
 
-// A field that is missing, null or of the wrong type leaves the default unchanged.
-void Read(const Json& json, std::string_view name, std::string* text) {
-  const Json* const value = json.Find(name);
-  if (value != nullptr && value->is_string()) *text = value->AsString();
-}
-
-void Read(const Json& json, std::string_view name, std::vector<std::string>* texts) {
-  const Json* const value = json.Find(name);
-  if (value == nullptr || !value->is_array()) return;
-  texts->clear();
-  for (const Json& each : value->AsArray()) {
-    if (each.is_string()) texts->push_back(each.AsString());
-  }
-}
-
 // Nanoseconds; zero means the default.
 void Read(const Json& json, std::string_view name, Duration* duration) {
-  const Json* const value = json.Find(name);
-  if (value != nullptr && value->is_int() && value->AsInt() > 0) *duration = Nanoseconds(value->AsInt());
+  if (json.IntField(name) > 0) *duration = Nanoseconds(json.IntField(name));
 }
 
 HealthCheck HealthOf(const Json& json, const std::vector<std::string>& shell) {
   HealthCheck health;
-  std::vector<std::string> test;
-  Read(json, "Test", &test);
+  const std::vector<std::string> test = json.StringsField("Test");
   if (test.size() < 2 || test[0] == "NONE") return health;
   if (test[0] == "CMD-SHELL") health.command = shell;
   health.command.insert(health.command.end(), test.begin() + 1, test.end());
@@ -51,10 +34,7 @@ HealthCheck HealthOf(const Json& json, const std::vector<std::string>& shell) {
   Read(json, "Timeout", &health.timeout);
   Read(json, "StartPeriod", &health.start_period);
   Read(json, "StartInterval", &health.start_interval);
-  const Json* const retries = json.Find("Retries");
-  if (retries != nullptr && retries->is_int() && retries->AsInt() > 0) {
-    health.retries = static_cast<uint32_t>(retries->AsInt());
-  }
+  if (json.IntField("Retries") > 0) health.retries = static_cast<uint32_t>(json.IntField("Retries"));
   return health;
 }
 
@@ -66,21 +46,13 @@ absl::StatusOr<ImageConfig> ReadImageConfig(const std::string& text) {
   ImageConfig config;
   const Json* const run = json->Find("config");
   if (run == nullptr) return config;
-  Read(*run, "Entrypoint", &config.entrypoint);
-  Read(*run, "Cmd", &config.command);
-  Read(*run, "User", &config.user);
-  std::string directory;
-  Read(*run, "WorkingDir", &directory);
-  if (!directory.empty()) config.directory = directory;
-  std::string stop_signal;
-  Read(*run, "StopSignal", &stop_signal);
-  config.stop_signal = ParseSignal(stop_signal).value_or(config.stop_signal);
-  std::vector<std::string> shell;
-  Read(*run, "Shell", &shell);
-  if (!shell.empty()) config.shell = shell;
-  std::vector<std::string> env;
-  Read(*run, "Env", &env);
-  for (const std::string& each : env) {
+  config.entrypoint = run->StringsField("Entrypoint");
+  config.command = run->StringsField("Cmd");
+  config.user = run->StringField("User");
+  if (const std::string& directory = run->StringField("WorkingDir"); !directory.empty()) config.directory = directory;
+  config.stop_signal = ParseSignal(run->StringField("StopSignal")).value_or(config.stop_signal);
+  if (const std::vector<std::string> shell = run->StringsField("Shell"); !shell.empty()) config.shell = shell;
+  for (const std::string& each : run->StringsField("Env")) {
     const std::pair<std::string, std::string> variable = absl::StrSplit(each, absl::MaxSplits('=', 1));
     config.env.push_back(variable);
   }
@@ -104,8 +76,7 @@ std::string ImageDescription(const std::string& text) {
 }
 
 int64_t CreationTime(const std::string& text) {
-  std::string created;
-  if (const absl::StatusOr<Json> json = Parsed(text); json.ok()) Read(*json, "created", &created);
+  const std::string created = Parsed(text).value_or(Json()).StringField("created");
   // RFC 3339: "2026-05-17T09:30:00.123+02:00"
   std::tm time = {};
   const char* const rest = strptime(created.c_str(), "%Y-%m-%dT%H:%M:%S", &time);
@@ -117,9 +88,7 @@ int64_t CreationTime(const std::string& text) {
 absl::StatusOr<std::vector<std::string>> LayerDigests(const std::string& text) {
   const absl::StatusOr<Json> json = Parsed(text);
   if (!json.ok()) return json.status();
-  std::vector<std::string> digests;
-  if (const Json* const files = json->Find("rootfs"); files != nullptr) Read(*files, "diff_ids", &digests);
-  return digests;
+  return json->Field("rootfs").StringsField("diff_ids");
 }
 
 }  // namespace gyre

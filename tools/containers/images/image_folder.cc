@@ -11,11 +11,6 @@ constexpr int64_t kVersion = 1;
 constexpr char kConfigFile[] = "/config.json";
 constexpr char kRecordFile[] = "/image.json";
 
-int64_t NumberIn(const Json& json, std::string_view name) {
-  const Json* const value = json.Find(name);
-  return value != nullptr && value->is_int() ? value->AsInt() : 0;
-}
-
 }  // namespace
 
 absl::Status WriteImageRecord(const std::string& folder, const std::string& config, const ImageRecord& record) {
@@ -35,13 +30,11 @@ absl::StatusOr<ImageRecord> ReadImageRecord(const std::string& folder) {
   if (!text.ok()) return text.status();
   const absl::StatusOr<Json> json = ParseJson(*text);
   if (!json.ok()) return absl::DataLossError(Concat(path, " is ", json.status().message()));
-  if (NumberIn(*json, "version") != kVersion) {
+  if (json->IntField("version") != kVersion) {
     return absl::FailedPreconditionError(Concat(path, " was written by another version of gyre"));
   }
-  const Json* const archive = json->Find("archive");
-  return ImageRecord{static_cast<uint64_t>(NumberIn(*json, "bytes")), NumberIn(*json, "unpacked"),
-                     static_cast<uint32_t>(NumberIn(*json, "ids")),
-                     archive != nullptr && archive->is_string() ? archive->AsString() : ""};
+  return ImageRecord{static_cast<uint64_t>(json->IntField("bytes")), json->IntField("unpacked"),
+                     static_cast<uint32_t>(json->IntField("ids")), json->StringField("archive")};
 }
 
 absl::StatusOr<std::string> ReadImageConfigText(const std::string& folder) {

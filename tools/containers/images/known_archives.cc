@@ -27,21 +27,6 @@ Json ToJson(const ArchiveState& state) {
       {{"path", state.path}, {"bytes", state.bytes}, {"changed", state.changed}, {"inode", state.inode}});
 }
 
-Json ToJson(const std::vector<std::string>& texts) {
-  Json::Array array;
-  for (const std::string& text : texts) array.emplace_back(text);
-  return array;
-}
-
-std::vector<std::string> TextsOf(const Json* array) {
-  std::vector<std::string> texts;
-  if (array == nullptr || !array->is_array()) return texts;
-  for (const Json& text : array->AsArray()) {
-    if (text.is_string()) texts.push_back(text.AsString());
-  }
-  return texts;
-}
-
 }  // namespace
 
 ArchiveState StateOf(const std::string& archive) {
@@ -54,17 +39,13 @@ ArchiveState StateOf(const std::string& archive) {
 std::vector<ArchivedImage> KnownImages(const std::string& store, const ArchiveState& state) {
   const absl::StatusOr<Json> known = ParseJson(ReadFile(FileOf(store, state)).value_or(""));
   if (state.path.empty() || !known.ok()) return {};
-  const Json* const version = known->Find("version");
-  if (version == nullptr || !(*version == Json(kArchivesVersion))) return {};
-  const Json* const then = known->Find("archive");
-  const Json* const list = known->Find("images");
-  if (then == nullptr || !(*then == ToJson(state)) || list == nullptr || !list->is_array()) return {};
+  if (known->Field("version") != Json(kArchivesVersion) || known->Field("archive") != ToJson(state)) return {};
   std::vector<ArchivedImage> images;
-  for (const Json& each : list->AsArray()) {
+  for (const Json& each : known->ArrayField("images")) {
     const Json* const digest = each.Find("digest");
     if (digest == nullptr || !digest->is_string()) return {};
     images.push_back(
-        {.digest = digest->AsString(), .names = TextsOf(each.Find("names")), .pins = TextsOf(each.Find("pins"))});
+        {.digest = digest->AsString(), .names = each.StringsField("names"), .pins = each.StringsField("pins")});
   }
   return images;
 }
@@ -73,8 +54,9 @@ void RememberImages(const std::string& store, const ArchiveState& state, const s
   if (state.path.empty() || !MakeDirectories(Concat(store, kArchives)).ok()) return;
   Json::Array list;
   for (const ArchivedImage& image : images) {
-    list.push_back(
-        Json::ObjectOf({{"digest", image.digest}, {"names", ToJson(image.names)}, {"pins", ToJson(image.pins)}}));
+    list.push_back(Json::ObjectOf({{"digest", image.digest},
+                                   {"names", Json::Array(image.names.begin(), image.names.end())},
+                                   {"pins", Json::Array(image.pins.begin(), image.pins.end())}}));
   }
   const Json known =
       Json::ObjectOf({{"version", kArchivesVersion}, {"archive", ToJson(state)}, {"images", std::move(list)}});

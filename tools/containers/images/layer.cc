@@ -158,18 +158,9 @@ class LayerWriter {
       if (!piece.ok()) return piece.status();
       if (piece->empty()) break;
       layer_.bytes += piece->size();
-      if (!WriteAll(file.get(), *piece)) return Failure(place.path());
+      if (WriteAll(file.get(), *piece) != 0) return Failure(place.path());
     }
     return Take(ApplyFacts(facts, file.get(), "", false));
-  }
-
-  static bool WriteAll(int fd, std::string_view bytes) {
-    while (!bytes.empty()) {
-      const ssize_t size = write(fd, bytes.data(), bytes.size());
-      if (size < 0 && errno != EINTR) return false;
-      if (size > 0) bytes.remove_prefix(static_cast<size_t>(size));
-    }
-    return true;
   }
 
   absl::Status PutOther(const Place& place, const ArchiveEntry& entry, const FileFacts& facts) {

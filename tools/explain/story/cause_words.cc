@@ -149,8 +149,7 @@ std::string WhatOf(const EventSummary& seen) {
 }
 
 std::string FaultOf(const EventSummary& seen) {
-  const Json* f = seen.details.Find("f");
-  const NemesisAct* act = f != nullptr && f->is_string() ? FindNemesisAct(f->AsString()) : nullptr;
+  const NemesisAct* act = FindNemesisAct(seen.details.StringField("f"));
   return act == nullptr ? "fault" : NemesisOf(*act).noun;
 }
 

@@ -70,10 +70,8 @@ void AddDamagedValues(const Json& witness, const Json* key, std::vector<DamagedV
   if (witness.is_array()) {
     // In a cycle, the step in which a read missed a write has the damage.
     Json::Array items = witness.AsArray();
-    std::stable_partition(items.begin(), items.end(), [](const Json& item) {
-      const Json* type = item.Find("type");
-      return type != nullptr && type->is_string() && type->AsString().ends_with("rw");
-    });
+    std::stable_partition(items.begin(), items.end(),
+                          [](const Json& item) { return item.StringField("type").ends_with("rw"); });
     for (const Json& item : items) AddDamagedValues(item, key, values);
   }
   if (!witness.is_object()) return;

@@ -79,8 +79,7 @@ bool TellElement(const Anomaly& anomaly, const Evidence& evidence, Story* story)
                              MarkWrong("did not return it"), ".");
     story->expected = Concat("a set that contains ", name);
     story->moments = {MomentOf(evidence, added)};
-    const Json* const why = witness.Find("why");  // found by who looked into the messages
-    const std::string cause = why != nullptr && why->is_string() ? why->AsString() : "";
+    const std::string& cause = witness.StringField("why");  // found by who looked into the messages
     story->why = WhyUnheard(evidence, added, missed.node, cause, story);
     story->moments.push_back(MomentOf(evidence, missed, true));
     story->moments.back().text = Concat("Client ", missed.client, " reads at ", missed.node, ": ", name,

@@ -17,15 +17,15 @@ constexpr size_t kCausesOfEvent = 4;
 // Puts the event into the timeline and the diagram, with the messages that led to it.
 void AddToTimeline(const Json& event, const Evidence& evidence, Story* story) {
   const Trace& trace = *evidence.trace();
-  const int64_t time = NumberInEvent(event, "time_ns");
-  const uint32_t node = trace.EndpointOf(TextInEvent(event, "node"));
+  const int64_t time = event.IntField("time_ns");
+  const uint32_t node = trace.EndpointOf(event.StringField("node"));
   if (node == kNoEndpoint) return;
   const auto require = [&](ReportEvent row) {
     row.relevance = relevance::kRequired;
     story->named_events.push_back(std::move(row));
   };
-  const std::string kind = TextInEvent(event, "kind");
-  const auto number = static_cast<uint32_t>(NumberInEvent(event, "id"));
+  const std::string kind = event.StringField("kind");
+  const auto number = static_cast<uint32_t>(event.IntField("id"));
   if (kind == "request" && evidence.calls().CallOf(number) != kNoCall) {
     const uint32_t call = evidence.calls().CallOf(number);
     std::ranges::copy_if(evidence.calls().calls[call].packets, std::back_inserter(story->messages),
@@ -51,9 +51,9 @@ bool TellEvents(const Anomaly& anomaly, const Evidence& evidence, Story* story) 
   for (size_t i = 0; i < events.size(); ++i) {
     if (evidence.trace() != nullptr) AddToTimeline(events[i], evidence, story);
     if (i >= kMaxEventMoments / 2 && i + kMaxEventMoments / 2 < events.size()) continue;
-    story->moments.push_back({Instant(NumberInEvent(events[i], "time_ns")), Moment::Kind::kOperation,
+    story->moments.push_back({Instant(events[i].IntField("time_ns")), Moment::Kind::kOperation,
                               EscapeForTerminal(EventInWords(events[i], kWitnessColumns))});
-    story->subject = TextInEvent(events[i], "node");
+    story->subject = events[i].StringField("node");
   }
   std::ranges::stable_sort(story->moments, {}, &Moment::time);
   for (Moment& moment : story->moments)

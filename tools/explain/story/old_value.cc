@@ -36,9 +36,7 @@ std::vector<std::string> StatesOf(const Json::Array& paths) {
 std::optional<Operation> LastRead(const Evidence& evidence, const Json& witness, const Operation& wrong,
                              const std::vector<std::string>& states) {
   std::optional<Operation> last;
-  const Json* operations = witness.Find("operations");
-  if (operations == nullptr || !operations->is_array()) return last;
-  for (const Json& positions : operations->AsArray()) {
+  for (const Json& positions : witness.ArrayField("operations")) {
     const Json holder = Json::ObjectOf({{"op", positions}});
     if (!NamesOperation(evidence, holder, "op")) continue;
     const Operation operation = OperationIn(evidence, holder, "op");

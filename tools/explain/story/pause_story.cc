@@ -11,6 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
 #include "sim/base/concat.h"
+#include "sim/base/utf8.h"
 #include "tools/base/console.h"
 #include "tools/base/plural.h"
 #include "tools/explain/story/items.h"

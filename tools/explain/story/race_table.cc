@@ -2,6 +2,7 @@
 // without a switch. The table keeps the stretches next to the start and the end of each pause, and the two ends of each
 // stretch. Each row belongs to one thread, so its text may extend under the columns to its right.
 #include "tools/explain/story/race_table.h"
+#include "sim/base/utf8.h"
 
 #include <algorithm>
 #include <filesystem>

@@ -14,9 +14,8 @@ bool TellSerial(const Anomaly& anomaly, const Evidence& evidence, Story* story) 
   story->headline = EscapeForTerminal(words->what);
   story->why = SummaryOf(*words);
   for (const std::string_view part : {"prefix", "ops", "observed"}) {
-    const Json* positions = anomaly.witness.Find(part);
-    for (size_t i = 0; positions != nullptr && positions->is_array() && i < positions->AsArray().size(); ++i) {
-      const Json holder = Json::ObjectOf({{"op", positions->AsArray()[i]}});
+    for (const Json& positions : anomaly.witness.ArrayField(part)) {
+      const Json holder = Json::ObjectOf({{"op", positions}});
       if (!NamesOperation(evidence, holder, "op")) continue;
       const Operation operation = OperationIn(evidence, holder, "op");
       story->moments.push_back(MomentOf(evidence, operation));

@@ -138,11 +138,9 @@ void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story)
 
 void TellSetup(const RunFinding& finding, const Evidence& evidence, Story* story) {
   constexpr size_t kMostOfSetup = 12;
-  const Json* failures = finding.facts.Find("failures");
-  if (evidence.trace() == nullptr || failures == nullptr || !failures->is_array()) return;
-  const Json* name = failures->AsArray().empty() ? nullptr : failures->AsArray()[0].Find("node");
-  if (name == nullptr || !name->is_string()) return;
-  const uint32_t node = evidence.trace()->EndpointOf(name->AsString());
+  const Json::Array& failures = finding.facts.ArrayField("failures");
+  if (evidence.trace() == nullptr || failures.empty() || !failures[0].Field("node").is_string()) return;
+  const uint32_t node = evidence.trace()->EndpointOf(failures[0].StringField("node"));
   const std::vector<TraceMessage>& messages = evidence.trace()->messages;
   for (size_t i = messages.size(); i-- > 0 && story->messages.size() < kMostOfSetup;) {
     const TraceMessage& message = messages[i];

@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "sim/base/concat.h"
+#include "sim/base/utf8.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/words/layout.h"

@@ -6,18 +6,8 @@
 
 namespace gyre {
 
-int64_t NumberInEvent(const Json& event, const char* field) {
-  const Json* value = event.Find(field);
-  return value != nullptr && value->is_int() ? value->AsInt() : 0;
-}
-
-std::string TextInEvent(const Json& event, const char* field) {
-  const Json* value = event.Find(field);
-  return value != nullptr && value->is_string() ? value->AsString() : "";
-}
-
 std::string EventInWords(const Json& event, size_t columns) {
-  const auto text = [&](const char* field) { return TextInEvent(event, field); };
+  const auto text = [&](const char* field) { return event.StringField(field); };
   const auto brief = [&](const std::string& whole) {
     return Shortened(absl::StrReplaceAll(whole, {{"\n", " "}}), columns);
   };

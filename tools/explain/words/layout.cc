@@ -5,6 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
+#include "sim/base/utf8.h"
 
 namespace gyre {
 namespace {
@@ -23,11 +24,6 @@ size_t FirstLineSize(std::string_view text, size_t columns) {
 }
 
 }  // namespace
-
-size_t WidthOf(std::string_view text) {
-  const auto starts_character = [](char byte) { return (static_cast<unsigned char>(byte) & 0xc0) != 0x80; };
-  return static_cast<size_t>(std::count_if(text.begin(), text.end(), starts_character));
-}
 
 std::string QuotedLines(std::string_view output) {
   return Concat("  ", absl::StrReplaceAll(absl::StripTrailingAsciiWhitespace(ToAbsl(output)), {{"\n", "\n  "}}));

@@ -11,9 +11,6 @@ inline constexpr size_t kTerminalColumns = 80;
 // Results indent an anomaly's text by four columns.
 inline constexpr size_t kResultColumns = kTerminalColumns - 4;
 
-// The number of UTF-8 characters.
-size_t WidthOf(std::string_view text);
-
 // Indents each line of a program's output, so that a result which quotes the output does not wrap its lines.
 std::string QuotedLines(std::string_view output);
 

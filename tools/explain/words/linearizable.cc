@@ -3,6 +3,7 @@
 
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
+#include "sim/base/utf8.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/etcd_calls.h"
 #include "tools/explain/words/layout.h"

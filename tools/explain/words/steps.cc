@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "sim/base/concat.h"
+#include "sim/base/utf8.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/layout.h"
 #include "tools/explain/words/sentence.h"

@@ -59,8 +59,7 @@ void AddNamedCalls(Facts& facts, AnomalyWords* words) {
   if (!facts.Has("events")) return;
   constexpr size_t kEventColumns = 160;
   for (const Json& event : facts.List("events")) {
-    words->drawing +=
-        Concat("\n  ", ReportTime(NumberInEvent(event, "time_ns")), "  ", EventInWords(event, kEventColumns));
+    words->drawing += Concat("\n  ", ReportTime(event.IntField("time_ns")), "  ", EventInWords(event, kEventColumns));
   }
 }
 

@@ -34,9 +34,9 @@ bool Carries(std::string_view body, const Json& element, const std::string& text
 
 // The node that answered the read which missed the element.
 std::string WhoMissedIt(const Json& witness, const RunConfig& config, const History& history) {
-  const Json* read = witness.Find("missed-by");
-  if (read == nullptr || !read->is_array() || read->AsArray().empty()) return "";
-  return OperationAt(history, static_cast<size_t>(read->AsArray()[0].AsInt()), CheckOptionsOf(config)).node;
+  const Json::Array& read = witness.ArrayField("missed-by");
+  if (read.empty()) return "";
+  return OperationAt(history, static_cast<size_t>(read[0].AsInt()), CheckOptionsOf(config)).node;
 }
 
 std::optional<DeliveryGap> WhyLost(const Json& witness, const RunConfig& config, const History& history,
@@ -79,8 +79,6 @@ bool WereSilent(const Trace& trace) {
          });
 }
 
-Json FieldOf(const Json& body, std::string_view name) { return body.Find(name) == nullptr ? Json() : *body.Find(name); }
-
 // The last stale value that a service gave to the node of one of the witness's reads, during that read.
 std::optional<DeliveryGap> StaleReadOf(const Json& witness, const RunConfig& config, const History& history,
                                        const Trace& trace) {
@@ -104,11 +102,11 @@ std::optional<DeliveryGap> StaleReadOf(const Json& witness, const RunConfig& con
     if (!is_write && (trace.types[trace.messages[m.cause].type] != "read" || std::ranges::none_of(reads, is_during)))
       continue;
     const Json request = ParseJson(requests.Read(m.cause).value_or("")).value_or(Json());
-    const std::string key = FieldOf(request, "key").Dump();
+    const std::string key = request.Field("key").Dump();
     Json& newest = latest[{m.from, key}];
     if (is_write) {
-      newest = FieldOf(request, type == "cas_ok" ? "to" : "value");
-    } else if (const Json value = FieldOf(ParseJson(trace.Body(i).value_or("")).value_or(Json()), "value");
+      newest = request.Field(type == "cas_ok" ? "to" : "value");
+    } else if (const Json value = ParseJson(trace.Body(i).value_or("")).value_or(Json()).Field("value");
                value != newest) {
       gap = {DeliveryGap::Kind::kStaleRead,
              trace.endpoints[m.from].name,
@@ -132,7 +130,7 @@ std::optional<DeliveryGap> RepeatedErrorOf(const History& history, const Trace& 
     const TraceMessage& m = trace.messages[i];
     if (!m.is_response || !trace.IsServer(m.to) || trace.types[m.type] != "error") continue;
     const Json body = ParseJson(bodies.Read(i).value_or("")).value_or(Json());
-    commonest = std::max(commonest, {++counts[{m.to, FieldOf(body, "code").Dump()}], i});
+    commonest = std::max(commonest, {++counts[{m.to, body.Field("code").Dump()}], i});
   }
   const auto [count, last] = commonest;
   if (count < kMinRepeats + history.size()) return std::nullopt;
@@ -142,7 +140,7 @@ std::optional<DeliveryGap> RepeatedErrorOf(const History& history, const Trace& 
                      trace.endpoints[m.from].name,
                      trace.endpoints[m.to].name,
                      Instant(m.sent),
-                     FieldOf(body, body.Find("text") ? "text" : "code").Dump(),
+                     body.Field(body.Find("text") ? "text" : "code").Dump(),
                      trace.Body(m.cause).value_or(""),
                      "",
                      count};

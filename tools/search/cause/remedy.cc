@@ -11,11 +11,6 @@ namespace {
 
 constexpr Duration kJustBefore = Microseconds(1);
 
-bool IsAct(const Json& fault, std::string_view f) {
-  const Json* act = fault.Find("f");
-  return act != nullptr && *act == Json(f);
-}
-
 }  // namespace
 
 RunConfig Remedy::AppliedTo(RunConfig config) const {
@@ -175,7 +170,7 @@ std::optional<size_t> Remedies::PlaceInPlan(EventId fault) const {
   const Json details = DetailsOf(trace_[fault]);
   for (size_t i = 0; i < config_.faults.size(); ++i) {
     const Fault& planned = config_.faults[i];
-    if (trace_.main_start + planned.at == trace_[fault].time && IsAct(details, planned.f)) return i;
+    if (trace_.main_start + planned.at == trace_[fault].time && details.StringField("f") == planned.f) return i;
   }
   return std::nullopt;
 }
@@ -264,7 +259,7 @@ EventId LastFault(const Trace& trace, EventId event, std::string_view f, std::op
   for (EventId id = event; id-- > 0;) {
     if (trace[id].kind != TraceEvent::Kind::kFault) continue;
     const Json fault = DetailsOf(trace[id]);
-    if (!IsAct(fault, f)) continue;
+    if (fault.StringField("f") != f) continue;
     const Json* nodes = fault.Find("nodes");
     if (!node.has_value() || nodes == nullptr) return id;
     if (std::count(nodes->AsArray().begin(), nodes->AsArray().end(), Json(trace.endpoints[*node].name)) > 0) return id;

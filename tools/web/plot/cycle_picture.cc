@@ -9,6 +9,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/utf8.h"
 #include "tools/base/plural.h"
 #include "tools/explain/words/outcome.h"
 #include "tools/web/plot/svg.h"
@@ -58,7 +59,7 @@ constexpr std::string_view kStyle =
     "</style>\n";
 constexpr std::string_view kKinds[] = {"co", "process", "realtime", "rw", "wr", "ww"};
 
-int Width(std::string_view text) { return static_cast<int>(Columns(text)) * kGlyph; }
+int Width(std::string_view text) { return static_cast<int>(WidthOf(text)) * kGlyph; }
 
 // A keyword without its colon, else as JSON, whose writer also mends what is not UTF-8.
 std::string Word(const Json& json) {
@@ -120,10 +121,8 @@ std::string MopText(const Json& mop) {
 }
 
 int MopIndex(const Json& step, std::string_view name) {
-  const Json* index = step.Find(name);
-  return index != nullptr && index->is_int() && index->AsInt() >= 0 && index->AsInt() < INT32_MAX
-             ? static_cast<int>(index->AsInt())
-             : -1;
+  const int64_t index = step.IntField(name, -1);
+  return index >= 0 && index < INT32_MAX ? static_cast<int>(index) : -1;
 }
 
 class Picture {

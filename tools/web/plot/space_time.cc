@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "sim/base/json.h"
+#include "sim/base/utf8.h"
 #include "sim/history/packet_text.h"
 #include "tools/base/plural.h"
 #include "tools/trace/trace.h"
@@ -76,7 +77,7 @@ std::string LabelOf(const Json& body, std::string_view type) {
   if (!body.is_object()) return Cut(body.Dump(), kLabel);
   for (const auto& [name, value] : body.AsObject()) {
     if (name == "type" || name == "msg_id" || name == "in_reply_to") continue;
-    if (Columns(label) > kLabel) break;
+    if (WidthOf(label) > kLabel) break;
     label += Concat(" ", value.Dump());
   }
   return Cut(label, kLabel);
@@ -209,8 +210,7 @@ class Diagram {
 
   void LabelMessage(std::string_view text, Arrow* arrow) const {
     const absl::StatusOr<Json> body = ParseJson(text);
-    const Json* type = body.ok() ? body->Find("type") : nullptr;
-    const std::string type_name = type != nullptr && type->is_string() ? type->AsString() : "";
+    const std::string type_name = body.ok() ? body->StringField("type") : "";
     arrow->label = body.ok() ? LabelOf(*body, type_name) : Cut(text, kLabel);
     arrow->body = Cut(text, kTip);
     const auto has = [&](NodeRole role) {

@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "sim/base/concat.h"
-#include "sim/base/utf8.h"
+#include "tools/base/console.h"
 
 namespace gyre {
 namespace {
@@ -24,8 +24,6 @@ constexpr std::string_view kStyle =
     ".fault { fill: var(--fault); fill-opacity: 0.13; } .faultname { fill: var(--fault); font-size: 11px; }\n";
 
 
-bool Continues(char byte) { return (static_cast<unsigned char>(byte) & 0xc0) == 0x80; }
-
 void AppendNumber(double value, std::string& out) {
   const int64_t tenths = std::llround(value * 10);
   const uint64_t size = static_cast<uint64_t>(tenths < 0 ? -tenths : tenths);
@@ -35,19 +33,7 @@ void AppendNumber(double value, std::string& out) {
 
 }  // namespace
 
-size_t Columns(std::string_view text) {
-  return text.size() - static_cast<size_t>(std::count_if(text.begin(), text.end(), Continues));
-}
-
-std::string Cut(std::string_view text, size_t columns) {
-  size_t end = 0;
-  for (size_t seen = 0; end < text.size(); ++end) {
-    if (!Continues(text[end]) && ++seen > columns) break;
-  }
-  if (end == text.size()) return std::string(text);
-  while (end > 0 && Continues(text[end - 1])) --end;
-  return Concat(text.substr(0, end > 0 ? end - 1 : 0), "…");
-}
+std::string Cut(std::string_view text, size_t columns) { return Shortened(text, columns, "…"); }
 
 Svg::Svg(double width, double height, std::string_view title, std::string_view style) {
   out_ = "<svg xmlns=\"http://www.w3.org/2000/svg\"";

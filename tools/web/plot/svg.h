@@ -10,9 +10,6 @@
 
 namespace gyre {
 
-// Characters, not bytes. REQUIRES: UTF-8.
-size_t Columns(std::string_view text);
-
 // At most `columns` characters and, if something was cut, an ellipsis.
 std::string Cut(std::string_view text, size_t columns);
 

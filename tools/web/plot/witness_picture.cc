@@ -7,6 +7,7 @@
 #include "checkers/witness.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/utf8.h"
 #include "tools/base/plural.h"
 #include "tools/web/plot/svg.h"
 
@@ -45,7 +46,7 @@ struct ShownOperation {
   std::string did;   // "read [1,2]"
   std::string name;  // "missed-by, ops 4 to 9"
 
-  double Width() const { return kGlyph * static_cast<double>(std::max(Columns(did), Columns(name))); }
+  double Width() const { return kGlyph * static_cast<double>(std::max(WidthOf(did), WidthOf(name))); }
 };
 
 // As findings name it.
@@ -262,9 +263,8 @@ class WitnessDrawing {
       (*seen)[parts[2].AsArray()[0].AsInt()][parts[2].AsArray()[1].Dump()].first =
           PositionsText(invoke, completion);
     }
-    const Json* polled = parts[0] == Json("poll") ? parts[1].Find(key) : nullptr;
-    if (polled == nullptr || !polled->is_array()) return;
-    for (const Json& pair : polled->AsArray()) {
+    if (parts[0] != Json("poll")) return;
+    for (const Json& pair : parts[1].ArrayField(key)) {
       if (!pair.is_array() || pair.AsArray().size() != 2 || !pair.AsArray()[0].is_int()) continue;
       ++(*seen)[pair.AsArray()[0].AsInt()][pair.AsArray()[1].Dump()].second;
     }

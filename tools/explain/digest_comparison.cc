@@ -123,7 +123,8 @@ DigestComparison CompareDigests(const RunRecord& recorded, const std::string& re
     if (digests.changed.empty() && is_same_command && !comparison.digest_equal)
       digests.changed = ChangedListings(recorded, again);
     // A program may print the path at which it was built, and Node.js looks at each directory above its own.
-    const bool has_moved = !recorded.project_checksum.empty() && recorded.project_checksum != ProjectChecksumOf(again.config);
+    const bool has_moved =
+        !recorded.project_checksum.empty() && recorded.project_checksum != ProjectChecksumOf(again.config);
     if (digests.changed.empty() && is_same_command && !comparison.digest_equal && has_moved)
       digests.changed = {"the path of the project's directory"};
     digests.text = Named(digests.changed);

@@ -312,7 +312,8 @@ Duration DefaultInitTimeout(const RunConfig& run) {
     timeout = std::max(timeout, std::min(run.network.latency, Seconds(1)) * kSetupMessages);
   // Services start one after the other, and gyre waits in vain for each worker to listen.
   if (!HasNode(run, &NodeTraits::listens)) return timeout;
-  return std::max({timeout, Seconds(60), Seconds(40) + kTimeToListen * static_cast<int64_t>(LastRankOf(run.nodes) + 2)});
+  const auto waits = static_cast<int64_t>(LastRankOf(run.nodes) + 2);
+  return std::max({timeout, Seconds(60), Seconds(40) + kTimeToListen * waits});
 }
 
 // Sets the defaults that depend on the other options of `asked`, except for the options that were given. It can be

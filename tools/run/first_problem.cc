@@ -22,9 +22,7 @@ class ProblemTexts {
  public:
   explicit ProblemTexts(const Json* facts) : facts_(facts) {}
 
-  std::string operator[](std::string_view name) const {
-    return facts_ == nullptr ? "" : facts_->StringField(name);
-  }
+  std::string operator[](std::string_view name) const { return facts_ == nullptr ? "" : facts_->StringField(name); }
   ProblemTexts Part(std::string_view name) const { return ProblemTexts(facts_->Find(name)); }
 
  private:

@@ -9,8 +9,10 @@
 #include <utility>
 
 #include "absl/functional/function_ref.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "tools/base/console.h"
 #include "tools/resolve/node_command.h"
 #include "tools/run/config.h"
 #include "tools/run/failure.h"
@@ -62,8 +64,37 @@ void OutcomeFrom1(Json* outcome) {
   SetIfMissing(outcome, "packets", 0);
 }
 
-// `containers` also had those that the shrinker had removed from `nodes`.
+// A word such as * or a;b reached the program unchanged, unless gyre chose a shell. The stored arguments show which of
+// the two happened. A line that began with an option continued the command.
+void QuoteLiteralWords(const std::string& stored, Json* typed) {
+  for (size_t i = 0; typed->is_array() && i < typed->AsArray().size() && typed->AsArray()[i] != "--"; ++i)
+    QuoteLiteralWords(stored, &typed->AsArray()[i]);
+  if (!typed->is_string()) return;
+  std::string text = typed->AsString();
+  for (size_t at = text.find_first_of(" \t\n"); at < text.size();) {
+    const size_t begin = std::min(text.find_first_not_of(" \t\n", at), text.size());
+    const std::string word = text.substr(begin, text.find_first_of(" \t\n", begin) - begin);
+    const bool is_argument = absl::StrContains(stored, Json(word).Dump());
+    const bool continues = is_argument && word.starts_with('-') && at > 0 && text[at - 1] != '\\';
+    const bool is_special = is_argument && word.find_first_of("#$&()*;<>?[`{|~") != word.npos;
+    const std::string now = (continues ? " " : text.substr(at, begin - at)) + (is_special ? SingleQuoted(word) : word);
+    text.replace(at, begin + word.size() - at, now);
+    at += now.size();
+  }
+  *typed = text;
+}
+
 void ConfigFrom2(Json* config) {
+  const std::string stored = config->Dump();
+  for (const char* name :
+       {"client-place", "command", "found-by", "properties", "test", "upgrade-from", "workload-program"}) {
+    EditObject(config, name, [&](Json* part) {
+      for (auto& [field, value] : part->AsObject()) {
+        if (field == "typed" || (field == "words" && part->Find("typed") == nullptr)) QuoteLiteralWords(stored, &value);
+      }
+    });
+  }
+  // `containers` also had those that the shrinker had removed from `nodes`.
   const Texts nodes = TextsAt(*config, "nodes");
   Json::Array left_out;
   EditObject(config, "containers", [&](Json* containers) {
@@ -148,10 +179,15 @@ void RunFrom2(Json* run) {
 
 void ClaimFrom2(Json* claim) {
   SetIfMissing(claim, "fixed", true);
+  const Json config = At(*claim, "config");
+  Json defaults = At(*claim, "defaults").is_object() ? At(*claim, "defaults") : Json::Object();
   // The releases without --start-crash had a fixed wait.
-  if (At(*claim, "config").Find("start-crash") != nullptr) return;
-  SetIfMissing(claim, "defaults", Json::Object());
-  EditObject(claim, "defaults", [](Json* defaults) { defaults->Set("converge-within", "10"); });
+  if (config.Find("start-crash") == nullptr) defaults.Set("converge-within", "10");
+  // --serve and --service had different defaults.
+  if (config.Find("serve") && At(config, "init-timeout") == "10") defaults.Set("init-timeout", "10");
+  if (config.Find("services") && At(config, "nemesis-schedule") == "episodes")
+    defaults.Set("nemesis-schedule", "episodes");
+  if (!defaults.AsObject().empty()) claim->Set("defaults", std::move(defaults));
 }
 
 void OutcomeFrom2(Json* outcome) {

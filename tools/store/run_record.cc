@@ -104,23 +104,25 @@ absl::StatusOr<RunRecord> RecordFromJson(Json json) {
   return record;
 }
 
-static absl::Status NoRunError(const std::string& place, const absl::Status& unread) {
+static std::string WhyNoRun(const std::string& place, const absl::Status& unread) {
   const std::string name = ShellWord(place);
-  if (!absl::IsNotFound(unread) && IsDirectory(place)) return absl::NotFoundError(Concat(unread.message(), "."));
-  if (Exists(place) && !IsDirectory(place))
-    return absl::NotFoundError(Concat(name, " is a file, not a stored run. If it is a seed file, run it first: gyre replay ", name));
+  if (IsDirectory(place)) {
+    if (!absl::IsNotFound(unread)) return std::string(unread.message());
+    return Concat("There is no stored run in ", name, "; give the directory of one run, or one seed file.");
+  }
   if (Exists(place))
-    return absl::NotFoundError(Concat("There is no stored run in ", name, "; give the directory of one run, or one seed file."));
+    return Concat(name, " is a file, not a stored run. If it is a seed file, run it first: gyre replay ", name);
   const std::filesystem::path path = place.substr(0, place.find_last_not_of('/') + 1);
   const std::string parent = path.has_parent_path() ? path.parent_path().string() + "/" : "";
   const Words nearest = NearestNames(path.filename().string(), ListDirectory(parent + ".").value_or(Words()));
-  return absl::NotFoundError(Concat(name, " does not exist", nearest.empty() ? "; give a stored run, a seed file or a pack" : "; the closest match is " + ShellWord(parent + nearest[0]), "."));
+  if (nearest.empty()) return Concat(name, " does not exist; give a stored run, a seed file or a pack.");
+  return Concat(name, " does not exist; the closest match is ", ShellWord(parent + nearest[0]), ".");
 }
 
 absl::StatusOr<RunRecord> ReadRecord(const std::string& directory, const std::string& project) {
   const std::string path = Concat(directory, "/", kRunRecordFile);
   const absl::StatusOr<std::string> text = ReadFile(path);
-  if (!text.ok()) return NoRunError(directory, text.status());
+  if (!text.ok()) return absl::NotFoundError(WhyNoRun(directory, text.status()));
   absl::StatusOr<Json> json = ParseJson(*text);
   absl::StatusOr<RunRecord> record = json.ok() ? RecordFromJson(*std::move(json)) : json.status();
   if (!record.ok()) {

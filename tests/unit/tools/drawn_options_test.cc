@@ -18,7 +18,7 @@ ResolvedTest Resolved(const Words& words) {
   const absl::StatusOr<CommandLine<SweepCommandOptions>> line = ParseCommandLine<SweepCommandOptions>("sweep", words);
   REQUIRE_MESSAGE(line.ok(), line.status().ToString(), " in ", absl::StrJoin(words, " "));
   TestSpec spec = TestSpec().With(line->settings);
-  spec.arguments = line->program_arguments;
+  if (line->has_program_arguments) spec.arguments = line->program_arguments;
   const absl::StatusOr<ResolvedTest> test = ResolvedTest::Of(spec);
   REQUIRE_MESSAGE(test.ok(), test.status().ToString(), " in ", absl::StrJoin(words, " "));
   return *test;

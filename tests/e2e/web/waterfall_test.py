@@ -87,7 +87,7 @@ class Waterfall(StackTestCase):
         self.assertEqual((len(good), len(bad), good & bad), (1, 1, set()))
 
     def test_one_lane_for_a_client_of_a_workload_program(self):
-        for path in "../../workloads/sdk/workload/gyre.py", "evidence/reads-a-page.py":
+        for path in "../../../workloads/sdk/workload/gyre.py", "evidence/reads-a-page.py":
             shutil.copy(f"{runs.HERE}/{path}", self.scratch)
         browser = self.open_report("-w ./reads-a-page.py --serve 'busybox httpd -f -p 8000' --concurrency 1 --time-limit 1")
         self.assertEqual(browser.js("return [...document.querySelectorAll('.lane .name')].map((name) => name.textContent);"), ["c1", "n0"])

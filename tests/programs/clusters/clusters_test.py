@@ -186,7 +186,7 @@ class Web(WithImages):
     def test_workload_program(self) -> None:
         project = os.path.join(self.scratch, "workload")
         shutil.copytree(os.path.join(images.HERE, self.name), project)
-        shutil.copy(os.path.join(images.HERE, "../../workloads/sdk/workload/gyre.py"), project)
+        shutil.copy(os.path.join(images.HERE, "../../../workloads/sdk/workload/gyre.py"), project)
         subprocess.run(["./make-certificate.sh"], cwd=project, capture_output=True, check=True)
         sweep = ("sweep -w ./orders.py --compose docker-compose.yaml --nemesis kill,partition --nemesis-interval 2 "
                  "--time-limit 10 --rate 20 --rpc-timeout 120 --stop-after 1 --seeds")

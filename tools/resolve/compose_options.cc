@@ -55,7 +55,7 @@ absl::Status AddAdapters(const RunOptions& options, OtherWords* words, RunConfig
     for (const std::string& service : services) {
       const std::string node = service + kAdapterEnding;
       absl::StatusOr<NodeCommand> command =
-          ParseNodeCommand("--adapter", Concat(node, "=", adapter), LocalFiles::kProgram);
+          ParseNodeCommand("--adapter", Concat(node, "=", adapter), LocalFiles::kProgram, options.files);
       if (!command.ok()) return command.status();
       command->variables.insert(command->variables.begin(), options.env.begin(), options.env.end());
       command->variables.push_back("GYRE_SERVICE=" + service);

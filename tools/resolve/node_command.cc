@@ -3,6 +3,8 @@
 // below must therefore be right when it calls a word literal, and is free to give up on anything else.
 #include "tools/resolve/node_command.h"
 
+#include <glob.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <system_error>
@@ -113,10 +115,12 @@ bool IsLocalFile(const std::string& word) {
 }
 
 // Changes the words of the first command and their places in the line alike.
-void MakeFilesAbsolute(LocalFiles local, FirstCommand* command, std::string* line) {
+void MakeFilesAbsolute(LocalFiles local, const Words& copied, FirstCommand* command, std::string* line) {
   for (size_t i = command->words.size(); i-- > 0;) {
     ScannedWord& word = command->words[i];
-    const bool may_be_file = i == 0 ? absl::StrContains(word.text, '/') : local == LocalFiles::kProgramAndArguments;
+    const bool may_be_file =
+        i == 0 ? absl::StrContains(word.text, '/')
+               : local == LocalFiles::kProgramAndArguments && std::ranges::count(copied, word.text) == 0;
     if (!may_be_file || !word.is_literal || !IsLocalFile(word.text)) continue;
     std::error_code ignored;
     word.text = std::filesystem::absolute(word.text, ignored).lexically_normal();
@@ -125,8 +129,10 @@ void MakeFilesAbsolute(LocalFiles local, FirstCommand* command, std::string* lin
 }
 
 // The reason why the script cannot work, or an empty string. `rest` follows its first command.
-std::string ProblemOfScript(const std::string& script, const std::string& rest, LocalFiles local) {
-  if (rest.starts_with('-')) return "a line begins with an option; end the line before it with a backslash.";
+std::string ProblemOfScript(const std::string& script, const std::string& rest, bool is_in_empty_directory) {
+  if (rest.starts_with('-'))
+    return Concat("a line begins with ", ShellWord(WordsOfScript(rest)[0]),
+                  "; end the line before it with a backslash.");
   constexpr int kSyntaxError = 2;
   const ChildResult check =
       RunChild({kBash, "-c", R"(exec -a bash "$0" -O extglob -nc -- "$1" 2>&1)", kBash, script}, kNullFd);
@@ -135,9 +141,16 @@ std::string ProblemOfScript(const std::string& script, const std::string& rest, 
     return Concat("bash cannot read the command: ", EscapeForTerminal(ToStd(absl::StripPrefix(error, "bash: -c: "))),
                   ".");
   }
-  for (const std::string& word : WordsOfScript(local == LocalFiles::kNone ? "" : rest)) {
-    if (IsLocalFile(word))
+  std::string before;
+  for (const std::string& word : is_in_empty_directory ? WordsOfScript(script) : Words()) {
+    glob_t found = {};
+    const bool matches = !word.starts_with('/') && glob(word.c_str(), 0, nullptr, &found) == 0;
+    const bool is_needed =
+        matches && (before == "cd" ? word != "." : IsLocalFile(found.gl_pathv[0]) && !before.ends_with('>'));
+    globfree(&found);
+    if (is_needed)
       return Concat("the command runs in an empty directory, which lacks ", ShellWord(word), ". ", kViewAdvice);
+    before = word;
   }
   return "";
 }
@@ -155,16 +168,19 @@ bool IsAssignment(std::string_view word) {
              [](char c) { return c == '_' || absl::ascii_isalnum(static_cast<unsigned char>(c)); });
 }
 
-absl::StatusOr<NodeCommand> ParseNodeCommand(std::string_view option, const std::string& text, LocalFiles local) {
-  const size_t equals = std::min(text.find('='), text.size());
-  std::string line = text.substr(std::min(equals + 1, text.size()));
+absl::StatusOr<NodeCommand> ParseNodeCommand(std::string_view option, const std::string& text, LocalFiles local,
+                                             const Words& copied) {
+  const size_t equals = text.find('=');
+  if (equals == std::string::npos)
+    return absl::InvalidArgumentError(Concat(option, " needs a node's name before the command, as in 'n0=COMMAND'."));
+  std::string line = text.substr(equals + 1);
   FirstCommand first = ScanFirstCommand(line);
   const std::string first_word = first.words.empty() ? "" : first.words[0].text;
   NodeCommand command = {absl::StrSplit(text.substr(0, equals), ','), {}, {}, first_word, NeedsBash(first, line)};
   const std::string rest = line.substr(first.end);
-  if (local != LocalFiles::kNone) MakeFilesAbsolute(local, &first, &line);
+  if (local != LocalFiles::kNone) MakeFilesAbsolute(local, copied, &first, &line);
   if (command.is_script) {
-    const std::string problem = ProblemOfScript(line, rest, local);
+    const std::string problem = ProblemOfScript(line, rest, local != LocalFiles::kNone && copied.empty());
     if (!problem.empty()) return absl::InvalidArgumentError(Concat(option, ": ", problem));
     command.words = {kBash, "-c", line};
     return command;

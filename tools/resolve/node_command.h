@@ -29,9 +29,11 @@ enum class LocalFiles : uint8_t { kNone, kProgram, kProgramAndArguments };
 // "A=1"
 bool IsAssignment(std::string_view word);
 
-// Reads NAMES=COMMAND. Errors are one sentence that begins with the option.
+// Reads NAMES=COMMAND. The node has its own copy of the files in `copied`. Errors are one sentence that begins with the
+// option.
 absl::StatusOr<NodeCommand> ParseNodeCommand(std::string_view option, const std::string& text,
-                                             LocalFiles local = LocalFiles::kNone);
+                                             LocalFiles local = LocalFiles::kNone,
+                                             const std::vector<std::string>& copied = {});
 
 // Finds the program that was typed after `option`, and what runs it.
 absl::Status FindProgram(std::string_view option, Program* program, std::vector<std::string>* notes);

@@ -145,7 +145,7 @@ absl::StatusOr<NamedProgram> ReadServerCommand(std::string_view option, const st
   const LocalFiles local = !options.config.directory.empty()                  ? LocalFiles::kNone
                            : options.service.empty() && options.serve.empty() ? LocalFiles::kProgram
                                                                               : LocalFiles::kProgramAndArguments;
-  const absl::StatusOr<NodeCommand> command = ParseNodeCommand(option, text, local);
+  const absl::StatusOr<NodeCommand> command = ParseNodeCommand(option, text, local, options.files);
   if (!command.ok()) return command.status();
   Words variables = options.env;
   variables.insert(variables.end(), command->variables.begin(), command->variables.end());

@@ -23,9 +23,9 @@ namespace {
 // The stem of the workload's source or binary: "seats" for `node ./seats.js --fast`.
 std::string NameOfWorkload(const Program& program) {
   const Words words = WordsOfProgram(program);
-  const auto script = std::find_if(words.begin() + 1, words.end(), [](const std::string& argument) {
+  const auto script = std::find_if(words.begin() + 1, words.end(), [](const std::string& word) {
     std::error_code ignored;
-    return std::filesystem::is_regular_file(argument, ignored);
+    return !word.ends_with("/activate") && std::filesystem::is_regular_file(word, ignored);
   });
   const std::string& path = script == words.end() ? program.bin : *script;
   constexpr size_t kMaxLength = 48;

@@ -90,10 +90,14 @@ CodeEvent EventWithoutStack(CodeEvent::Kind kind, const NodeState& node, const T
 
 }  // namespace
 
-void RecordIfCrash(const NodeState& node, const Thread& thread, int signal) {
+bool IsCrashSignal(int signal) {
   constexpr int kCrashSignals[] = {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
+  return std::ranges::count(kCrashSignals, signal) > 0;
+}
+
+void RecordIfCrash(const NodeState& node, const Thread& thread, int signal) {
   std::vector<CodeEvent>* const events = node.config->code_events.get();
-  if (events == nullptr || std::ranges::count(kCrashSignals, signal) == 0 || !IsFatal(thread, signal)) return;
+  if (events == nullptr || !IsCrashSignal(signal) || !IsFatal(thread, signal)) return;
   if (IsContainerInit(node, *thread.process)) return;
   // The kernel reports a single step into a signal handler like this, and delivers no signal.
   siginfo_t info;

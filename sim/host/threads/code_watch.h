@@ -11,6 +11,8 @@
 
 namespace gyre {
 
+bool IsCrashSignal(int signal);
+
 // Call before the signal is delivered.
 void RecordIfCrash(const NodeState& node, const Thread& thread, int signal);
 

@@ -13,6 +13,7 @@
 #include <memory>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/file.h"
 #include "sim/host/arch/architecture.h"
 #include "sim/host/calls/call_text.h"
 #include "sim/host/calls/call_trace.h"
@@ -27,6 +28,7 @@
 #include "sim/host/files/test_reports.h"
 #include "sim/host/pauses/line_stops.h"
 #include "sim/host/pauses/runner_start.h"
+#include "sim/host/threads/code_watch.h"
 #include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
@@ -208,8 +210,13 @@ bool ReapSiblings(NodeState& node, const Thread& thread, int options) {
   return any;
 }
 
-// A server behind a shell ends as it would without one. The shell dies of SIGTERM at once, while the server shuts down.
-// And the shell turns the signal that killed the server into an exit status.
+// A shell hides the signal that killed its command: it exits with 128 plus that number, or goes on with the script.
+static void NoteSignalBehindShell(NodeState& node, const Process& process, int signal) {
+  if (!node.spec->program.is_script() || process.parent == nullptr || IsCrashSignal(node.fatal_signal)) return;
+  if (LinkTarget(absl::StrCat("/proc/", process.parent->pid, "/exe")).ends_with("sh")) node.fatal_signal = signal;
+}
+
+// A server behind a shell ends as it would without one. SIGTERM ends the shell at once, while the server shuts down.
 static void OnDeathOfMain(NodeState& node, int status) {
   constexpr int kShellsSignalBase = 128;
   const auto successor = std::ranges::find_if(node.processes, [](const auto& process) { return process->alive; });
@@ -217,10 +224,13 @@ static void OnDeathOfMain(NodeState& node, int status) {
     node.main = successor->get();
     return;
   }
-  const bool passes_signal_on = node.spec->program.is_script() && node.fatal_signal != 0 &&
-                                WEXITSTATUS(status) == kShellsSignalBase + node.fatal_signal;
-  const bool by_signal = WIFSIGNALED(status) || passes_signal_on;
-  node.death = NodeDeath{.by_signal = by_signal, .code = by_signal ? node.fatal_signal : WEXITSTATUS(status)};
+  // A test or a setup may expect a crash, and then has its own status.
+  const bool is_server = !node.spec->command.has_value() && node.spec->last_files == nullptr;
+  const bool is_passed_on = node.fatal_signal != 0 && WEXITSTATUS(status) == kShellsSignalBase + node.fatal_signal;
+  if (WIFEXITED(status) && (is_passed_on || (is_server && IsCrashSignal(node.fatal_signal))))
+    status = W_EXITCODE(0, node.fatal_signal);
+  node.death =
+      NodeDeath{.by_signal = WIFSIGNALED(status), .code = WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status)};
 }
 
 void OnDeath(NodeState& node, Thread& thread, int status) {
@@ -257,7 +267,7 @@ void OnDeath(NodeState& node, Thread& thread, int status) {
   }
   node.probe_needed = true;
   ReleaseVforkParent(node, process);
-  if (WIFSIGNALED(leader_status)) node.fatal_signal = WTERMSIG(leader_status);
+  if (WIFSIGNALED(leader_status)) NoteSignalBehindShell(node, process, WTERMSIG(leader_status));
   if (&process == node.main) OnDeathOfMain(node, leader_status);
   if (process.parent != nullptr && process.parent->alive) {
     const int signal = process.exit_signal;

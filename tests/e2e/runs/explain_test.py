@@ -116,7 +116,7 @@ class Explain(runs.RunsTestCase):
     def test_bad_input(self):
         self.gyre("test", "-w", "echo", "--bin", runs.node("python/echo.py"), "--time-limit", "1", "--seed", "1", status=0)
         self.assertEqual(self.gyre("explain", "store/latest", status=0).out, Message("nothing-wrong-run"))
-        self.assertIn("run.json", self.gyre("explain", self.scratch, status=254).err)
+        self.assertIn("no stored run", self.gyre("explain", self.scratch, status=254).err)
 
 
 if __name__ == "__main__":

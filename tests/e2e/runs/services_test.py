@@ -72,7 +72,7 @@ class Services(runs.RunsTestCase):
 
     def run_stack(self, *options, db="", worker="", workload="", fault=None, status=0):
         self.write("faults.jsonl", json.dumps(fault) if fault else "")
-        return self.gyre("test", "-w", f"./ping.py {workload}", "--service", f"db=./db.py {db}", "--service", f"worker=./worker.py {worker}",
+        return self.gyre("test", "-w", f"./ping.py {workload}", "--service", f"db=./db.py {db}", "--service", f"worker=./worker.py {worker and shlex.quote(worker)}",
                          "--seed", 1, "--time-limit", 4, "--rate", 10, "--latency", 1, "--faults", "faults.jsonl", *options, status=status)
 
     def log(self, node):
@@ -163,7 +163,7 @@ while time.sleep(0.3) is None:
 
     def test_a_client_test_hangs_up(self):
         self.write("faults.jsonl", '{"at": "0s", "f": "start-hang-ups", "nodes": ["db"]}')
-        done = self.gyre("test", "--service", "db=./db.py", "--client", "./worker.py sys.exit(1)", "--faults", "faults.jsonl", "--seed", 1, status=1)
+        done = self.gyre("test", "--service", "db=./db.py", "--client", "./worker.py 'sys.exit(1)'", "--faults", "faults.jsonl", "--seed", 1, status=1)
         self.assertIn("lost after", done.out)
 
     def test_only_a_kept_client_shows_that_it_is_stuck(self):

@@ -151,6 +151,11 @@ class StartCommands(runs.RunsTestCase):
             lines.append(self.read("store/latest/node-logs/app.log"))
         self.assertEqual(lines, [f"[got:][{self.scratch}/a.conf][][x ][app]\n"] * 2)
 
+    def test_a_script_may_use_its_copies_and_write_new_files(self):
+        self.start("--service", "app=echo 1 > a.conf; sleep 999", "--client", "true")
+        self.start("--files", "a.conf", "--service", "app=echo a.conf >&2; cat a.conf && sleep 999", "--client", "true")
+        self.assertEqual(self.read("store/latest/node-logs/app.log"), "a.conf\n")
+
     def test_sigterm_reaches_the_server(self):
         self.write("slow", STOPS_SLOWLY, 0o755)
         self.write("start.sh", "#!/bin/sh\n./slow\n", 0o755)
@@ -166,7 +171,7 @@ class StartCommands(runs.RunsTestCase):
     def test_the_status_is_that_of_the_server(self):
         self.write("ends", ENDS, 0o755)
         for argument, anomaly, source in ("7", "exit", "exit 7"), ("crash", "signal", "SIGSEGV"):
-            for form in "{}", "{} >log", "(cd .; {}; exit)":
+            for form in "{}", "{} >log", "(cd .; {}; exit)", *(["{} | cat", "{} & wait", "{}; true"] if argument == "crash" else []):
                 with self.subTest(argument=argument, form=form):
                     result = self.start("--files", ".", "--service", "app=" + form.format(f"./ends {argument}"), "--client", "sleep 9",
                                         "--json", status=1).json()
@@ -184,7 +189,8 @@ class StartCommands(runs.RunsTestCase):
 
     def test_a_command_that_cannot_work_is_rejected(self):
         for command, words in (("./server 'a", "bash cannot read"), ("./server\n  --port 80", "backslash"),
-                               ("./migrate; ./server", "--files ."), ("./server ~/home.conf", "--env HOME"), ("# none", "names no program")):
+                               ("./migrate; ./server", "--files ."), ("./server *.conf", "--files ."), ("cd lib; ls", "--files ."),
+                               ("./server ~/home.conf", "--env HOME"), ("# none", "names no program")):
             with self.subTest(command):
                 self.assertIn(words, " ".join(self.start("--service", f"app={command}", "--client", "true", status=254).err.split()))
 

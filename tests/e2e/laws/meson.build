@@ -1,6 +1,6 @@
 # Together, these seeds draw each value of each dimension. The seeds of `languages` need Node.js.
 laws_seeds = {
-  'long': '9,11,20,22,49,60,70,98,124,146,188,201,270,279,286,326,337,519,549,558,574,641,680,846,897,928',
+  'long': '9,11,20,22,49,60,70,98,124,146,188,201,270,279,286,326,337,519,549,558,574,641,680,846,897,928,842026',
   'languages': '509',
 }
 foreach part, part_seeds : laws_seeds

@@ -105,7 +105,7 @@ class Services(runs.RunsTestCase):
     def test_supervision(self):
         supervised = ["--supervise", "worker", "--recover-within", 30]
         for options, code, anomaly in (([], "sys.exit(1)", "exit"), (supervised, "sys.exit(1)", None), (supervised, "os.abort()", "signal"),
-                                       (supervised, "\"os.makedirs('broken', exist_ok=True), sys.exit(1)\"", "no-recovery")):
+                                       (supervised, "os.makedirs('broken', exist_ok=True), sys.exit(1)", "no-recovery")):
             with self.subTest(code=code, options=options):
                 done = self.run_stack(*options, "--json", worker=code, fault=KILL, status=1 if anomaly else 0)
                 self.assertEqual(done.json()["anomaly"], anomaly)

@@ -129,7 +129,7 @@ void MakeFilesAbsolute(LocalFiles local, const Words& copied, FirstCommand* comm
 }
 
 // The reason why the script cannot work, or an empty string. `rest` follows its first command.
-std::string ProblemOfScript(const std::string& script, const std::string& rest, bool is_in_empty_directory) {
+std::string ProblemOfScript(const std::string& script, const std::string& rest) {
   if (rest.starts_with('-'))
     return Concat("a line begins with ", ShellWord(WordsOfScript(rest)[0]),
                   "; end the line before it with a backslash.");
@@ -141,15 +141,21 @@ std::string ProblemOfScript(const std::string& script, const std::string& rest, 
     return Concat("bash cannot read the command: ", EscapeForTerminal(ToStd(absl::StripPrefix(error, "bash: -c: "))),
                   ".");
   }
-  std::string before;
-  for (const std::string& word : is_in_empty_directory ? WordsOfScript(script) : Words()) {
+  return "";
+}
+
+// A word of the script that names something in the current directory, or an empty string.
+std::string LocalNameIn(const std::string& script, const FirstCommand& first) {
+  for (const ScannedWord& word : first.words) {
     glob_t found = {};
-    const bool matches = !word.starts_with('/') && glob(word.c_str(), 0, nullptr, &found) == 0;
-    const bool is_needed =
-        matches && (before == "cd" ? word != "." : IsLocalFile(found.gl_pathv[0]) && !before.ends_with('>'));
+    const bool matches = !word.is_literal && word.text[0] != '/' && glob(word.text.c_str(), 0, nullptr, &found) == 0;
     globfree(&found);
-    if (is_needed)
-      return Concat("the command runs in an empty directory, which lacks ", ShellWord(word), ". ", kViewAdvice);
+    if (matches) return word.text;
+  }
+  std::string before;
+  for (const std::string& word : WordsOfScript(script)) {
+    const bool is_local_directory = word != "." && word[0] != '/' && IsDirectory(word);
+    if (before == "cd" ? is_local_directory : IsLocalFile(word) && !before.ends_with('>')) return word;
     before = word;
   }
   return "";
@@ -180,7 +186,10 @@ absl::StatusOr<NodeCommand> ParseNodeCommand(std::string_view option, const std:
   const std::string rest = line.substr(first.end);
   if (local != LocalFiles::kNone) MakeFilesAbsolute(local, copied, &first, &line);
   if (command.is_script) {
-    const std::string problem = ProblemOfScript(line, rest, local != LocalFiles::kNone && copied.empty());
+    const std::string missing = local != LocalFiles::kNone && copied.empty() ? LocalNameIn(line, first) : "";
+    std::string problem = ProblemOfScript(line, rest);
+    if (problem.empty() && !missing.empty())
+      problem = Concat("the command runs in an empty directory, which lacks ", ShellWord(missing), ". ", kViewAdvice);
     if (!problem.empty()) return absl::InvalidArgumentError(Concat(option, ": ", problem));
     command.words = {kBash, "-c", line};
     return command;

@@ -152,7 +152,7 @@ class StartCommands(runs.RunsTestCase):
         self.assertEqual(lines, [f"[got:][{self.scratch}/a.conf][][x ][app]\n"] * 2)
 
     def test_a_script_may_use_its_copies_and_write_new_files(self):
-        self.start("--service", "app=echo 1 > a.conf; sleep 999", "--client", "true")
+        self.start("--service", "app=echo '*' > a.conf; sleep 999", "--client", "true")
         self.start("--files", "a.conf", "--service", "app=echo a.conf >&2; cat a.conf && sleep 999", "--client", "true")
         self.assertEqual(self.read("store/latest/node-logs/app.log"), "a.conf\n")
 

@@ -163,7 +163,7 @@ def main(workload: Callable[[], Any]) -> None:
                                     "open connections in connect().\n")
         _Model(instance, int(os.environ["GYRE_WORKLOAD_FD"])).serve()
     elif sys.stdin.isatty():
-        sys.exit(f"This is a workload for gyre. Run it with: gyre test -w {sys.argv[0]} --serve COMMAND")
+        sys.exit(f"This is a workload for gyre. Run it with: gyre test -w {sys.argv[0]} --service NAME=COMMAND")
     else:
         _Driver(workload).serve()
 

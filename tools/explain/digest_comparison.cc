@@ -79,6 +79,13 @@ std::vector<std::string> ChangedListings(const RunRecord& recorded, const RunRec
   return changed;
 }
 
+// At the same depth, another path changes only what a program prints, such as the directory of its build.
+bool IsChangedByMove(const RunRecord& recorded, const RunRecord& again) {
+  if (recorded.project_depth > 0 && recorded.project_depth != ProjectDepthOf(again.config)) return true;
+  return !recorded.project_checksum.empty() && recorded.project_checksum != ProjectChecksumOf(again.config) &&
+         recorded.result.failure.anomaly == again.result.failure.anomaly;
+}
+
 std::string OtherMachine(const RunRecord& recorded, const RunRecord& again) {
   if (!recorded.origin.has_value() || !again.origin.has_value()) return "";
   const auto described = [](const RunOrigin& origin) {
@@ -122,10 +129,7 @@ DigestComparison CompareDigests(const RunRecord& recorded, const std::string& re
     if (digests.changed.empty() && is_same_command) digests.changed = NewInputs(recorded, again);
     if (digests.changed.empty() && is_same_command && !comparison.digest_equal)
       digests.changed = ChangedListings(recorded, again);
-    // A program may print the path at which it was built, and Node.js looks at each directory above its own.
-    const bool has_moved =
-        !recorded.project_checksum.empty() && recorded.project_checksum != ProjectChecksumOf(again.config);
-    if (digests.changed.empty() && is_same_command && !comparison.digest_equal && has_moved)
+    if (digests.changed.empty() && is_same_command && !comparison.digest_equal && IsChangedByMove(recorded, again))
       digests.changed = {"the path of the project's directory"};
     digests.text = Named(digests.changed);
   }

@@ -42,7 +42,8 @@ static void ListFields(RunOrigin& of, auto visit) {
 static void ListFields(RunRecord& of, auto visit) {
   visit("rules", of.rules), visit("version", of.version), visit("program", of.program), visit("nodes", of.nodes);
   visit("manifest", of.manifest), visit("listings", of.listings), visit("other-inputs", of.other_inputs);
-  visit("project-checksum", of.project_checksum), visit("pauses", of.pauses), visit("origin", of.origin);
+  visit("project-depth", of.project_depth), visit("project-checksum", of.project_checksum);
+  visit("pauses", of.pauses), visit("origin", of.origin);
 }
 
 RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {

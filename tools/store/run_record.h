@@ -43,7 +43,8 @@ struct RunRecord {
   std::map<std::string, std::string> listings = {};              // as in RunResult
   // Only in a seed file (seed_inputs.h).
   std::string other_inputs = {};  // one hash for the environment, and for the files that `manifest` omits
-  std::string project_checksum;  // of the path of the checkout in which a seed file was saved; may be empty
+  int64_t project_depth = 0;  // of the checkout in which a seed file was saved; 0: unknown
+  std::string project_checksum;  // of that checkout's path; empty: unknown
   bool is_edited = false;         // someone has changed `config`, so `result` is that of another run
 };
 

@@ -49,8 +49,11 @@ void SummarizeOtherInputs(RunRecord* record) {
            std::filesystem::path(path).lexically_normal().string() != path;
   });
   record->other_inputs = HashOfOtherInputs(whole, *record);
+  record->project_depth = ProjectDepthOf(whole.config);
   record->project_checksum = ProjectChecksumOf(whole.config);
 }
+
+int64_t ProjectDepthOf(const RunConfig& config) { return std::ranges::count(config.project, '/'); }
 
 std::string ProjectChecksumOf(const RunConfig& config) { return DigestOf(config.project).Hex().substr(0, 4); }
 

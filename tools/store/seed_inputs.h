@@ -12,6 +12,8 @@ namespace gyre {
 
 // Sets `other_inputs`, and removes the files that it covers from the manifest.
 void SummarizeOtherInputs(RunRecord* record);
+// Interpreters look at each parent directory of a script, so the depth of a checkout can change a run.
+int64_t ProjectDepthOf(const RunConfig& config);
 // Too short to reveal the path.
 std::string ProjectChecksumOf(const RunConfig& config);
 // The hash of the environment of `run`, and of its files that the manifest of `saved` omits.

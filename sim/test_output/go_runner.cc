@@ -157,8 +157,8 @@ TestResults ReadGoJson(Lines lines) {
         line.starts_with('{') && Contains(line, "\"Action\":") ? ParseJson(line) : Json();
     if (!event.ok() || !event->is_object()) continue;
     Package& package = packages[event->StringField("Package")];
-    const std::string test = event->StringField("Test");
-    const std::string output = event->StringField("Output");
+    const std::string& test = event->StringField("Test");
+    const std::string& output = event->StringField("Output");
     package.has_failed |= event->StringField("Action") == "fail";
     if (output.empty() || output.starts_with("FAIL\t")) continue;
     if (std::exchange(package.test, test) != test && IndentOf(output) > 0)

@@ -53,10 +53,12 @@ static void ListFields(ContainerLimits& of, auto visit) {
   for (const auto& [name, value] : of.sysctls) sysctls.push_back({name, value});
   visit("memory", of.memory_bytes), visit("millicpus", of.millicpus), visit("pids", of.pids);
   visit("shm", of.shm_bytes), visit("read-only", of.read_only), visit("ulimits", ulimits), visit("sysctls", sysctls);
+  // NOLINTBEGIN(clang-analyzer-cplusplus.Move): encoding leaves the lists empty, and then discards `of`
   for (const auto& [name, soft, hard] : ulimits) {
     of.ulimits[name] = {static_cast<uint64_t>(soft), static_cast<uint64_t>(hard)};
   }
   for (const auto& [name, value] : sysctls) of.sysctls[name] = value;
+  // NOLINTEND(clang-analyzer-cplusplus.Move)
 }
 
 static void ListFields(HealthCheck& of, auto visit) {

@@ -41,7 +41,7 @@ void SweepList::ReadLine(std::string_view line, Known* known) {
 
 void SweepList::AddSeed(const gyre::Json& outcome, Known* known) {
   const gyre::Json* seed = outcome.Find("seed");
-  const std::string word = outcome.StringField("state");
+  const std::string& word = outcome.StringField("state");
   const auto* state =
       std::find_if(std::begin(kStates), std::end(kStates), [&](const auto& each) { return each.first == word; });
   if (seed == nullptr || state == std::end(kStates)) return;
@@ -49,12 +49,12 @@ void SweepList::AddSeed(const gyre::Json& outcome, Known* known) {
   SweepFacts& facts = known->facts;
   SweptSeed swept{seed->AsUint(), state->second, 0};
   if (swept.state != SeedState::kValid) {
-    const std::string kind = outcome.StringField("group");
+    const std::string& kind = outcome.StringField("group");
     const auto [place, added] = known->bugs.try_emplace(kind, static_cast<uint32_t>(facts.bugs.size()));
     if (added) facts.bugs.emplace_back().kind = kind;
     swept.bug = place->second;
     SweptBug& bug = facts.bugs[swept.bug];
-    const std::string run = outcome.StringField("run");
+    const std::string& run = outcome.StringField("run");
     const bool is_better = run.empty() == bug.run.empty() ? swept.seed < bug.seed : bug.run.empty();
     if (bug.count++ == 0 || is_better) {
       bug.seed = swept.seed;

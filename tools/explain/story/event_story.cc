@@ -24,7 +24,7 @@ void AddToTimeline(const Json& event, const Evidence& evidence, Story* story) {
     row.relevance = relevance::kRequired;
     story->named_events.push_back(std::move(row));
   };
-  const std::string kind = event.StringField("kind");
+  const std::string& kind = event.StringField("kind");
   const auto number = static_cast<uint32_t>(event.IntField("id"));
   if (kind == "request" && evidence.calls().CallOf(number) != kNoCall) {
     const uint32_t call = evidence.calls().CallOf(number);

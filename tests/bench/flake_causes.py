@@ -24,7 +24,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from causes import used_seconds
+from zoo import used_seconds
 
 SOURCES = Path(__file__).resolve().parent / "planted_flakes"
 FIRST_SEEDS = (1, 101, 201, 301)

@@ -13,8 +13,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 PROGRAM = "clang-tidy-22"
-FLAGS = ("-std=c++20", "-x", "c++", "-D_FILE_OFFSET_BITS=64", "-D_GNU_SOURCE", "-I.", "-Itests/guests",
-         "-Itests/guests/x86_64", "-Itests/nodes/cpp", "-isystem/usr/share/include/llhttp")
+FLAGS = ("-std=c++20", "-x", "c++", "-D_FILE_OFFSET_BITS=64", "-D_GNU_SOURCE", "-I.", "-Itests/programs/guests",
+         "-Itests/programs/guests/x86_64", "-Itests/programs/nodes/cpp", "-isystem/usr/share/include/llhttp")
 # The analyzer follows paths only in the main file, unless that file has a name like this one.
 UNIT_NAME = "UnifiedSource.cc"
 

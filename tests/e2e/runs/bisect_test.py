@@ -108,6 +108,7 @@ class Bisect(runs.RunsTestCase):
         refused = self.gyre("bisect", "store/latest", status=254)
         self.assertEqual(refused.err, Message("run-valid-bisect-needs"))
 
+    @runs.slow
     def test_a_crash(self):
         self.gyre("test", "-w", "echo", "--bin", runs.node("bad/killed.py"), "--seed", "1", "--time-limit", "3", status=1)
         done = self.gyre("bisect", "store/latest", "--time-budget", "600")

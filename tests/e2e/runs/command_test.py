@@ -279,6 +279,7 @@ class Failures(CommandTestCase):
         out = self.search(PYTHON, "-c", "import os; assert os.urandom(1)[0] > 100").out
         Message("random-numbers-decide").assert_in(out)
 
+    @runs.slow
     def test_a_cause_that_only_changes_random_numbers_is_not_named(self):
         # Each pause and each property of the clock changes how many numbers are drawn before the last.
         self.write("draws.sh", "n=$(date +%N)\n"

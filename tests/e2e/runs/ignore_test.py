@@ -198,6 +198,7 @@ class Suites(runs.RunsTestCase):
     def test_node(self):
         self.check(NODE, "node --test", skip=SKIP_SCRIPT)
 
+    @runs.slow
     @runs.languages
     def test_node_omits_an_exit_after_a_failure(self):
         for end in "process.exit(0)", "process.exit(1)", "process.kill(process.pid, 'SIGKILL')":

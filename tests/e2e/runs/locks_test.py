@@ -100,6 +100,7 @@ class Locks(stack.StackTestCase):
         report = self.finds_only_without_lock("echo.go", "-w", "echo", "--node-count", 2, "--bin", "./echo", "--")
         self.assertIn("fatal error: concurrent map writes", report)
 
+    @runs.slow
     @runs.languages
     def test_java(self):
         self.sh("javac Counter.java")

@@ -47,6 +47,24 @@ class ClangTidy(unittest.TestCase):
         passed, output = self.lint(CLEAN, HEADER.replace("return place", "delete place; return place"))
         self.assertFalse(passed, output)
 
+    def test_a_precompiled_header_hides_no_finding(self):
+        def lint(header, *files):
+            root = Path(tempfile.mkdtemp(dir=self.scratch))
+            shutil.copy(Path(__file__).resolve().parents[3] / ".clang-tidy", root)
+            (root / "sim/base").mkdir(parents=True)
+            for name, text in {"meson.build": "library(kwargs: hot_code)", "probe.cc": CLEAN, "probe.h": header,
+                               "precompiled.h": '#include "probe.h"\n'}.items():
+                (root / "sim/base" / name).write_text(text)
+            self.assertEqual(clang_tidy.headers_for(root, "sim/base/probe.cc"), ["sim/base/precompiled.h"])
+            with contextlib.redirect_stdout(io.StringIO()) as output:
+                clang_tidy.run(root, self.scratch / "cache", [f"sim/base/{name}" for name in files])
+            return output.getvalue()
+
+        self.assertEqual([lint(HEADER, "probe.cc"), lint(HEADER, "probe.cc")],
+                         [f"lint: clang-tidy: {count} of 1 units have passed before\n" for count in (0, 1)])
+        self.assertIn("cplusplus.NewDelete", lint(HEADER.replace("return place", "delete place; return place"), "probe.cc"))
+        self.assertIn("bugprone-macro-parentheses", lint(HEADER + "#define TWICE(x) x * 2\n", "probe.cc", "probe.h"))
+
 
 if __name__ == "__main__":
     unittest.main()

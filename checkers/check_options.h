@@ -18,6 +18,7 @@ struct CheckOptions {
   std::vector<std::string> nodes;
   uint32_t concurrency = 0;
   bool keeps_clients = false;  // a process that replaces another one has the same client (ClientSpec::reusable)
+  bool lacks_final = false;    // a crash has canceled the final operations
   // Whether operations must succeed (--availability), and not only be right when they do.
   bool availability_asked = false;
   // Of transactions: what the history should be, all of them; names of transactions/consistency_models.h.

@@ -248,6 +248,10 @@ class SetFull {
   Anomaly Unexpected(const SetElement& e) const {
     Json witness = Witness(e);
     witness.Set("read", Positions(history_, e.unexpected_in));
+    if (e.add < e.unexpected_in) {
+      witness.Set("failed", true);
+      return {"unexpected", std::move(witness)};
+    }
     const auto sent = std::find_if(judged_.begin(), judged_.end(), [&](const Judged& judged) {
       return WasChanged(*judged.element->value, *e.value);
     });

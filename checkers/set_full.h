@@ -26,7 +26,8 @@ struct SetFullOptions {
 // Ours also judges each read of the final phase: what one of them misses is lost, even if another one, invoked at the
 // same time, returned it. The reference implementation goes by their order in the history.
 //
-// Ours also has unexpected-count and unexpected: elements that a read returned before any add of them was invoked.
+// Ours also has unexpected-count and unexpected: elements that a read returned before any add of them was invoked,
+// apart from adds that failed.
 // They and duplicates make the history invalid; the reference implementation never finds either.
 Verdict CheckSetFull(const History& history, const CheckOptions& options, const SetFullOptions& set = {});
 

@@ -100,6 +100,7 @@ class Scanner {
     SetElement& element = ElementOf(op.value);
     if (op.type == OpType::kInvoke) {
       element.add = at;
+      element.may_be_added |= history_.pair(at) == History::kNone || history_[history_.pair(at)].type != OpType::kFail;
       element.known = element.last_present = element.last_absent = History::kNone;
     } else if (op.type == OpType::kOk && element.add != History::kNone && element.known == History::kNone) {
       element.known = at;
@@ -124,10 +125,8 @@ class Scanner {
         element.copies = element.seen_copies;
         element.duplicated_in = at;
       }
-      if (element.add == History::kNone) {
-        if (element.unexpected_in == History::kNone) element.unexpected_in = at;
-        continue;
-      }
+      if (!element.may_be_added && element.unexpected_in == History::kNone) element.unexpected_in = at;
+      if (element.add == History::kNone) continue;
       if (element.known == History::kNone) element.known = at;
       if (element.last_present == History::kNone || element.last_present < invoke) element.last_present = invoke;
     }

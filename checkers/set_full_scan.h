@@ -17,10 +17,11 @@ struct SetElement {
   uint32_t known = History::kNone;           // the completion from which on it is known to be in the set
   uint32_t last_present = History::kNone;    // the latest invocation of a read that returned it
   uint32_t last_absent = History::kNone;     // the latest invocation of a read that did not
-  uint32_t unexpected_in = History::kNone;   // the first read that returned it before any add was invoked
+  uint32_t unexpected_in = History::kNone;   // the first read that returned it before an add that may have worked
   uint32_t duplicated_in = History::kNone;   // the first read that returned the most copies of it
   uint32_t copies = 0;                       // the most in one read
   // Of the scan:
+  bool may_be_added = false;                 // an add was invoked that did not fail
   uint32_t seen_in = History::kNone;         // the last read looked at that returned it
   uint32_t seen_copies = 0;                  // so far in that read
 };

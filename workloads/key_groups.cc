@@ -94,7 +94,7 @@ class KeyGroupsGenerator : public Generator {
 
   bool Reads(const GeneratorContext& context, size_t place, int32_t thread) const {
     const uint32_t size = SizeOf(place);
-    if (size > 1) return static_cast<size_t>(thread) - place * options_.group_size < size / 2;
+    if (size > 1 && !context.is_probing) return static_cast<size_t>(thread) - place * options_.group_size < size / 2;
     return Draw(context.seed, "mix", Key(path_).Add(place).Add(groups_[place].mixed).hash()).Below(2) == 0;
   }
 

@@ -6,7 +6,7 @@ workloads_lib = static_library('workloads',
   'txn_generator.cc', 'unique_ids.cc', 'unique_writes.cc', 'workload.cc',
   'serial/background_race.cc',
   'serial/experiments.cc', 'serial/fault_trial.cc', 'serial/plan.cc', 'serial/planner.cc', 'serial/points.cc',
-  'serial/race_trial.cc', 'serial/refusals.cc', 'serial/serial_load.cc', 'serial/stage.cc',
+  'serial/probes.cc', 'serial/race_trial.cc', 'serial/refusals.cc', 'serial/serial_load.cc', 'serial/stage.cc',
   kwargs: hot_code, dependencies: [sim, services, checkers])
 # Whole, as each workload registers itself. Only programs use it: a library would have a second copy of each.
 workloads = declare_dependency(link_whole: workloads_lib, dependencies: [sim, services, checkers])

@@ -202,6 +202,7 @@ absl::Status WorkloadProgram::Describe() {
   description_.checks_events = has("check_events");
   for (const auto& [name, names] : {std::pair("nodes", &description_.nodes),
                                     {"event_kinds", &description_.event_kinds},
+                                    {"event_services", &description_.event_services},
                                     {"required_labels", &description_.required_labels},
                                     {"files", &description_.files}}) {
     const Json list = field(name, Json::Array());

@@ -43,7 +43,8 @@ struct WorkloadDescription {
   Json::Array final_ops;
   std::vector<std::string> nodes;  // that clients use; empty: all
   std::optional<SerialOptions> serial = {};
-  std::vector<std::string> event_kinds = {};  // empty: all
+  std::vector<std::string> event_kinds = {};     // empty: all
+  std::vector<std::string> event_services = {};  // empty: all
   std::vector<std::string> required_labels = {};
   std::vector<std::string> files = {};  // the modules of a script, as far as its library knows them
 

@@ -205,7 +205,9 @@ absl::StatusOr<Verdict> CheckWithProgram(WorkloadProgram& program, const History
     const auto step = [&](const Json& state, const Json& op) { return AllOutcomes(program, state, op); };
     add("model", CheckUserModel(history, calls, {description.initial, step, description.is_timed}));
   }
-  if (status.ok() && (description.checks || description.checks_final)) {
+  // The user's checks may rely on the final operations.
+  const bool can_check = !options.lacks_final || description.final_ops.empty();
+  if (status.ok() && can_check && (description.checks || description.checks_final)) {
     add("invariants", CheckInvariantsOfAllPhases(program, history, calls, options));
   }
   if (status.ok() && !description.checker.empty()) add("checker", CheckWithBuiltIn(description, history, options));

@@ -255,14 +255,16 @@ class ProgramClient : public Client {
     if (!description_.invokes) {
       if (field("type") != Json("error")) return Succeeded(op, WithoutEnvelope(std::move(reply)));
       Completion completion = ErrorCompletion(reply, op.value, false);
-      completion.is_rejection = completion.type == OpType::kFail && FindErrorCode(field("code").AsInt())->is_rejection;
+      // The model does not see an operation that failed.
+      const bool is_rejection = completion.type == OpType::kFail && FindErrorCode(field("code").AsInt())->is_rejection;
+      if (is_rejection) completion.answer = Answer::kDeclined;
       return completion;
     }
     const Json outcome = field("outcome");
     if (outcome == Json("ok")) return Succeeded(op, field("result"));
     Completion completion{outcome == Json("fail") ? OpType::kFail : OpType::kInfo, op.value, field("error"), Json()};
-    completion.is_rejection =
-        completion.type == OpType::kFail && field("unreachable") != Json(true) && !SaysUnavailable(completion.error);
+    const bool is_down = field("unreachable") == Json(true) || SaysUnavailable(completion.error);
+    if (completion.type == OpType::kFail) completion.answer = is_down ? Answer::kRefused : Answer::kDeclined;
     return completion;
   }
 

@@ -43,6 +43,7 @@ class RpcClient : public Client {
       if (codec.may_be_missing && code == Json(kNotSupported)) {
         Json facts = Json::ObjectOf({{"what", "not-supported"}, {"request", shape.request.type}});
         completion.fault = ReplyFault{"not-supported", std::move(facts), false};
+        completion.answer = Answer::kServed;
       }
       return completion;
     }

@@ -49,7 +49,7 @@ SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, Scrip
   if (recorded != nullptr) load.generator = Recording(std::move(load.generator), recorded);
   if (workload.expand) load.generator = workload.expand(std::move(load.generator));
   load.shaper = std::move(workload.shaper);
-  if (workload.probes_per_node > 0) load.probes = generator;
+  if (workload.probes_per_node > 0) load.probes = workload.probes ? std::move(workload.probes) : generator;
   load.probes_per_node = workload.probes_per_node;
   load.final_generator = std::move(workload.final_generator);
   load.converges = workload.converges;

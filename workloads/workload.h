@@ -81,9 +81,10 @@ struct Workload {
   ClientSpec client;
   GeneratorPtr opening;                // nullptr: none; as in SimulationLoad
   GeneratorPtr generator;              // operations without pause or end: MainPhase paces and ends them
+  GeneratorPtr probes;                 // of the recovery check; nullptr: `generator` continues
   GeneratorPtr final_generator;        // nullptr: none
   bool converges = true;               // as in SimulationLoad
-  uint64_t probes_per_node = 10;       // as in SimulationLoad; 0: the recovery check does not use `generator`
+  uint64_t probes_per_node = 10;       // as in SimulationLoad; 0: the recovery check has no operations
   std::vector<SetupRequest> setup;     // after init
   std::shared_ptr<const ReplyCensus> census;
   // Optional: wraps the main phase, and adds operations that no script has. `generator` then paces and ends itself.

@@ -32,7 +32,7 @@ struct QueuedElement {
   uint32_t returned = kNever;
 };
 
-struct Answer {
+struct EmptyAnswer {
   uint32_t invoke;
   uint32_t ret;
 };
@@ -51,10 +51,10 @@ class QueueCheck {
   void FindReordered();
   void FindOvertaken();
   void FindNotEmpty();
-  bool MayBeEmpty(const Answer& answer) const;
-  void ReportNotEmpty(const Answer& answer);
+  bool MayBeEmpty(const EmptyAnswer& answer) const;
+  void ReportNotEmpty(const EmptyAnswer& answer);
   // The elements that were in while `answer` was under way, each in the queue when the one before it came out.
-  std::vector<const QueuedElement*> InAt(const Answer& answer) const;
+  std::vector<const QueuedElement*> InAt(const EmptyAnswer& answer) const;
   // Reports those of `missing` that no unanswered dequeue can have taken before `until`.
   void ReportLost(const std::vector<const QueuedElement*>& missing, uint32_t until,
                   const std::vector<uint32_t>& last_look);
@@ -68,7 +68,7 @@ class QueueCheck {
   const History& history_;
   const CheckOptions& options_;
   std::map<Json, QueuedElement, JsonLess> elements_;
-  std::vector<Answer> empty_;                  // answers of "empty", by completion
+  std::vector<EmptyAnswer> empty_;                  // answers of "empty", by completion
   std::vector<uint32_t> unanswered_;           // invocations of dequeues, ascending
   std::vector<const QueuedElement*> missing_;        // acknowledged and never dequeued, by acknowledgement
   std::vector<uint32_t> closed_;               // how many of the gaps before each gap have an element for certain
@@ -169,7 +169,7 @@ void QueueCheck::CountGaps() {
   }
 }
 
-bool QueueCheck::MayBeEmpty(const Answer& answer) const {
+bool QueueCheck::MayBeEmpty(const EmptyAnswer& answer) const {
   return closed_[answer.ret] - closed_[answer.invoke] < answer.ret - answer.invoke;
 }
 
@@ -261,7 +261,7 @@ void QueueCheck::FindOvertaken() {
   ReportLost(overtaken, overtaker.returned, {overtaker.asked, overtaker.returned});
 }
 
-std::vector<const QueuedElement*> QueueCheck::InAt(const Answer& answer) const {
+std::vector<const QueuedElement*> QueueCheck::InAt(const EmptyAnswer& answer) const {
   std::vector<const QueuedElement*> chain;
   for (uint32_t gap = answer.invoke; gap < answer.ret; gap = chain.back()->sought) {
     const QueuedElement* last = nullptr;
@@ -279,8 +279,8 @@ void QueueCheck::FindNotEmpty() {
   CountGaps();
   size_t most = 0;  // elements that are lost for certain
   std::vector<const QueuedElement*> missing;
-  const Answer* proof = nullptr;
-  for (const Answer& answer : empty_) {
+  const EmptyAnswer* proof = nullptr;
+  for (const EmptyAnswer& answer : empty_) {
     if (MayBeEmpty(answer)) continue;
     const uint32_t gap = lost_gaps_[answer.ret - 1];
     if (gap == kNever || gap < answer.invoke) {
@@ -300,7 +300,7 @@ void QueueCheck::FindNotEmpty() {
   ReportLost(missing, lost_gaps_[proof->ret - 1] + 1, {proof->ret});
 }
 
-void QueueCheck::ReportNotEmpty(const Answer& answer) {
+void QueueCheck::ReportNotEmpty(const EmptyAnswer& answer) {
   if (counts_["not-empty"] >= static_cast<int64_t>(kMaxAnomaliesOfAKind)) {
     ++counts_["not-empty"];
     return;

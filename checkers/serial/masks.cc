@@ -1,7 +1,6 @@
 #include "checkers/serial/masks.h"
 
 #include <algorithm>
-#include <array>
 
 #include "absl/strings/ascii.h"
 #include "sim/base/concat.h"
@@ -27,6 +26,14 @@ TrialCalls StepsAndLastObservation(const KeyRun& run) {
   return WithCalls(WithCalls({}, run.steps), run.observations.back().calls);
 }
 
+// No mask hides a boolean, the length of a list, or a field that is null.
+bool HasUnmaskablePart(const Json& value) {
+  if (!value.is_object()) return value.is_array() || value.is_bool();
+  return std::ranges::any_of(value.AsObject(), [](const Json::Member& field) {
+    return field.second.is_null() || HasUnmaskablePart(field.second);
+  });
+}
+
 }  // namespace
 
 TrialMasks::TrialMasks(const SerialTrial* trial, const SerialOptions* options, const KnownValues* known)
@@ -43,15 +50,15 @@ TrialMasks::TrialMasks(const SerialTrial* trial, const SerialOptions* options, c
     if (run.mode == RunMode::kSerial && !run.observations.empty()) serial[kind].push_back(i);
     for (const TrialCall* call : AllCallsOf(run)) {
       for (const ResultToken& token : tokens_.Of(*call, run))
-        places_[token.place].uses[token.text()].push_back({i, call->to - call->from, NumberInToken(token.text())});
+        places_[token.place].uses[token.text()].push_back({i, NumberInToken(token.text())});
     }
   }
   if (!trial_.runs.empty()) LearnIdleChanges(trial_.runs[0]);
   for (const auto& [kind, runs] : serial) LearnFreshValues(runs);
   for (auto& [name, place] : places_) {
-    place.is_duration = FollowsLengthOfCall(place);
     if (place.is_fresh) LearnGrowth(name, &place);
   }
+  LearnDurations();
 }
 
 // For each field of a call in which a value has replaced another: the values that have gone, and those that have come.
@@ -144,20 +151,44 @@ void TrialMasks::LearnGrowth(const TokenPlace& name, Place* place) {
   if (less > 0) place->kind = IdKind::kCounter;
 }
 
-// A server may report how long a request took, in any unit from seconds to nanoseconds. An overlap makes that longer.
-bool TrialMasks::FollowsLengthOfCall(const Place& place) {
-  constexpr Duration kLeastGrowth = Milliseconds(10);  // a small count could pass for milliseconds
-  std::vector<Use> all;
-  for (const auto& [text, uses] : place.uses) all.insert(all.end(), uses.begin(), uses.end());
-  const Use longest = std::ranges::max(all, {}, &Use::length);
-  const long double least = std::ranges::min(all, {}, &Use::number).number;
-  // The length of a call includes the network, so the longest call may report a little less than another.
-  const long double most = std::ranges::max(all, {}, &Use::number).number;
-  if (longest.number * 1.25L < most || longest.number < least * 1.25L) return false;
-  return std::ranges::any_of(std::array{1e9L, 1e6L, 1e3L, 1.0L}, [&](long double ns) {
-    return (longest.number - least) * ns >= kLeastGrowth.ns() && longest.number * ns * 2 >= longest.length.ns() &&
-           std::ranges::all_of(all, [&](const Use& use) { return use.number * ns <= use.length.ns(); });
+// An id is new in a slowed run too. But no two runs have the same id, apart from a constant in its place.
+bool TrialMasks::Recurs(const ResultToken& token) const {
+  const Place& place = places_.at(token.place);
+  return std::ranges::any_of(place.uses, [&](const auto& value) {
+    const auto& [text, uses] = value;
+    if (text != token.text() && place.constants.contains(text)) return false;
+    return uses[0].run != uses.back().run || known_.seen.contains({token.place, text});
   });
+}
+
+// A timeout, a timer or a race with a worker can give slowed runs another outcome too, but it is the same for all of
+// them. A duration has a new value for each delay.
+void TrialMasks::LearnDurations() {
+  std::map<TokenPlace, std::map<size_t, std::set<std::string>>> slowed_values;  // by run
+  std::map<TokenPlace, std::set<std::string>> usual_values;
+  const auto is_usual = [&](const Use& use) { return IsSerial(trial_.runs[use.run].mode); };
+  for (size_t i = 0; i < trial_.runs.size(); ++i) {
+    const KeyRun& slowed = trial_.runs[i];
+    if (slowed.mode != RunMode::kSlowClock || slowed.observations.empty()) continue;
+    for (const KeyRun& usual : trial_.runs) {
+      if (usual.mode != RunMode::kSerial || usual.order != slowed.order || usual.observations.empty()) continue;
+      for (const auto& [gone, come] :
+           ChangesOf(usual, StepsAndLastObservation(usual), slowed, StepsAndLastObservation(slowed))) {
+        for (const ResultToken& token : gone) {
+          if (Recurs(token)) usual_values[token.place].insert(token.text());
+        }
+        for (const ResultToken& token : come) {
+          if (std::ranges::none_of(places_.at(token.place).uses.at(token.text()), is_usual))
+            slowed_values[token.place][i].insert(token.text());
+        }
+      }
+    }
+  }
+  for (const auto& [name, runs] : slowed_values) {
+    if (!usual_values.contains(name) || runs.begin()->second == runs.rbegin()->second) continue;
+    times_.insert(name);
+    for (const std::string& text : usual_values[name]) places_.at(name).constants.erase(text);
+  }
 }
 
 // The words of a text and the items of a list can move, so a value that only one run has is fresh in any position.
@@ -169,7 +200,9 @@ bool TrialMasks::IsFresh(const ResultToken& token) const {
 }
 
 Json::Array TrialMasks::OutcomeWithIds(const KeyRun& run, const TrialCalls& calls) {
-  const auto replace = [&](const ResultToken& token) { return IsTime(token.place) ? Json("<time>") : token.value; };
+  const auto replace = [&](const ResultToken& token) {
+    return times_.contains(token.place) ? Json("<time>") : token.value;
+  };
   Json::Array outcome;
   for (const TrialCall* call : calls) outcome.push_back(tokens_.Mapped(*call, run, replace));
   return outcome;
@@ -187,13 +220,18 @@ Json::Array TrialMasks::Outcome(const KeyRun& run, const TrialCalls& calls, IdKi
   std::map<Id, size_t> first_call;
   std::map<Id, size_t> counts;  // in the current call
   const auto replace = [&](const ResultToken& token) -> Json {
-    if (places_.at(token.place).constants.contains(token.text())) return token.value;
-    if (!IsTime(token.place) && !IsFresh(token)) return token.value;
+    const Place& place = places_.at(token.place);
+    const bool is_time = times_.contains(token.place);
+    if (place.constants.contains(token.text()) || (!is_time && !IsFresh(token))) {
+      compared_.insert(token.place.field);
+      return token.value;
+    }
     masked_.insert(token.place.field);
-    if (IsTime(token.place)) return "<time>";
-    if (places_.at(token.place).kind > named) return "<masked>";
+    if (is_time) return "<time>";
+    if (place.kind > named) return "<masked>";
     const Id id = id_of(token);
     const size_t first = first_call.try_emplace(id, outcome.size()).first->second;
+    if (first < outcome.size() || place.kind == IdKind::kCounter) compared_.insert(token.place.field);
     if (first < outcome.size()) return Concat("<id from step ", first + 1, ">");
     return counts[id] > 1 ? Concat("<new id, ", counts[id], " times>") : "<new id>";
   };
@@ -201,6 +239,7 @@ Json::Array TrialMasks::Outcome(const KeyRun& run, const TrialCalls& calls, IdKi
     counts.clear();
     for (const ResultToken& token : tokens_.Of(*call, run)) ++counts[id_of(token)];
     outcome.push_back(tokens_.Mapped(*call, run, replace));
+    if (call->outcome != OpType::kOk || HasUnmaskablePart(outcome.back())) compared_.insert(call->f);
   }
   return outcome;
 }

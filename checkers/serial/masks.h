@@ -4,6 +4,9 @@
 // new value in its place, and the old one never returns. A status that differs at random soon returns, so it stays
 // visible. A fresh value is a time if it advances while no operation runs, and otherwise an id.
 //
+// A duration can be the same in all serial runs, and longer in an overlap, just like an amount after a race. It counts
+// as a time only if it changes when the same serial run is slowed (workloads/serial/experiments.h).
+//
 // A random id may be a hash of the time, such as an ETag. So it counts as shared only if requests at different times
 // share it.
 #pragma once
@@ -44,20 +47,20 @@ class TrialMasks {
   Json::Array OutcomeWithIds(const KeyRun& run, const TrialCalls& calls);
   // The fields in which those two have replaced a value: "look.orders.id".
   const std::set<std::string>& masked() const { return masked_; }
+  // The fields in which Outcome has kept a value, or the relation between two ids.
+  const std::set<std::string>& compared() const { return compared_; }
   const std::set<std::string>& ignored() const { return tokens_.ignored(); }
   void AddTo(KnownValues* known) const;
 
  private:
   struct Use {
     size_t run = 0;
-    Duration length;  // of the call
     long double number = 0;
   };
   struct Place {
     std::map<std::string, std::vector<Use>> uses;  // of each value, in the order of the runs
     std::set<std::string> constants = {};          // values that stay while others are fresh
     bool is_fresh = false;
-    bool is_duration = false;
     IdKind kind = IdKind::kOpaque;
   };
   using Changes = std::vector<std::pair<std::vector<ResultToken>, std::vector<ResultToken>>>;
@@ -66,9 +69,9 @@ class TrialMasks {
   void LearnIdleChanges(const KeyRun& run);
   void LearnFreshValues(const std::vector<size_t>& equal_runs);
   void LearnGrowth(const TokenPlace& name, Place* place);
+  void LearnDurations();
+  bool Recurs(const ResultToken& token) const;
   bool IsFresh(const ResultToken& token) const;
-  bool IsTime(const TokenPlace& place) const { return times_.contains(place) || places_.at(place).is_duration; }
-  static bool FollowsLengthOfCall(const Place& place);
 
   const SerialTrial& trial_;
   const KnownValues& known_;
@@ -77,6 +80,7 @@ class TrialMasks {
   std::set<TokenPlace> times_;
   std::set<std::string> fresh_fields_;
   std::set<std::string> masked_;
+  std::set<std::string> compared_;
 };
 
 }  // namespace gyre

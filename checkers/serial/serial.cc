@@ -2,32 +2,46 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 
 namespace gyre {
 
+bool SerialJudge::IsObservation(const TrialCall& call) const {
+  return std::ranges::any_of(options_.observe, [&](const Json& op) { return *op.Find("f") == Json(call.f); });
+}
+
 // The key of a walk has its observations among its steps.
-void SerialJudge::AddWalk(const SerialTrial& trial, TrialCheck* check) {
-  const auto is_observation = [&](const TrialCall& call) {
-    return std::ranges::any_of(options_.observe, [&](const Json& op) { return *op.Find("f") == Json(call.f); });
+bool SerialJudge::HasComparedEffect() const {
+  const auto replace = [&](const ResultToken& token) {
+    const bool is_only_masked = masked_.contains(token.place.field) && !compared_.contains(token.place.field);
+    return is_only_masked || known_.times.contains(token.place) ? Json("") : token.value;
   };
-  has_effect_ = has_effect_.value_or(false);
-  for (const KeyRun& run : trial.runs) {
-    std::map<std::string, Json::Array> first;
-    for (const TrialCall& call : run.steps) {
-      if (!is_observation(call)) {
-        if (std::ranges::count(options_.prefix_only, call.f) == 0) overlaps_.try_emplace(call.f, 0);
-        continue;
+  for (const SerialTrial& walk : walks_) {
+    const TrialTokens tokens(walk, &options_);
+    for (const KeyRun& run : walk.runs) {
+      std::map<std::string, Json> first;
+      for (const TrialCall& call : run.steps) {
+        if (!IsObservation(call)) continue;
+        const Json outcome = tokens.Mapped(call, run, replace);
+        if (first.try_emplace(call.f + call.arguments.Dump(), outcome).first->second != outcome) return true;
       }
-      const Json::Array outcome = check->masks().OutcomeWithIds(run, {&call});
-      if (first.try_emplace(call.f + call.arguments.Dump(), outcome).first->second != outcome) has_effect_ = true;
     }
   }
+  return false;
+}
+
+// Equal constants prove nothing, so an operation must change a compared value. Only a walk shows such changes.
+std::optional<std::string> SerialJudge::WhyNothingWasCompared() const {
+  const std::string masked = Concat("ids and times (", absl::StrJoin(masked_, ", "), ")");
+  if (compared_.empty() && !masked_.empty()) return "the responses have only " + masked;
+  if (walks_.empty() || HasComparedEffect()) return std::nullopt;
+  return Concat("no operation changed the result of an observation", masked_.empty() ? "" : ", apart from " + masked);
 }
 
 void SerialJudge::Add(const SerialTrial& trial) {
   TrialCheck check = Check(&trial);
-  if (trial.kind == kWalkTrial) AddWalk(trial, &check);
+  if (trial.kind == kWalkTrial) walks_.push_back(trial);
   if (std::optional<Anomaly> interference = check.Interference()) {
     unstable_.merge(DifferentFieldsOf(*interference));
     if (!interference_.has_value()) interference_ = std::move(interference);
@@ -41,6 +55,8 @@ void SerialJudge::Add(const SerialTrial& trial) {
   }
   for (const KeyRun& run : trial.runs) {
     for (const TrialCall* call : AllCallsOf(run)) {
+      const bool can_overlap = !IsObservation(*call) && std::ranges::count(options_.prefix_only, call->f) == 0;
+      if (trial.kind == kWalkTrial && can_overlap) overlaps_.try_emplace(call->f, 0);
       if (IsCured(*call))
         cured_.try_emplace(call->f, call->refusal.is_string() ? call->refusal.AsString() : call->refusal.Dump());
     }
@@ -51,7 +67,8 @@ void SerialJudge::Add(const SerialTrial& trial) {
     ++overlap_count_;
     for (const std::string& f : std::set{run.steps.back().f, run.steps.end()[-2].f}) ++overlaps_[f];
   }
-  if (trial.kind != kWalkTrial) masked_.insert(check.masks().masked().begin(), check.masks().masked().end());
+  masked_.insert(check.masks().masked().begin(), check.masks().masked().end());
+  compared_.insert(check.masks().compared().begin(), check.masks().compared().end());
   ignored_.insert(check.masks().ignored().begin(), check.masks().ignored().end());
   check.masks().AddTo(&known_);
   known_.cured = check.cured();
@@ -83,10 +100,9 @@ Verdict SerialJudge::Result() const {
   verdict.valid = !verdict.anomalies.empty() ? Validity::kInvalid
                   : verdict.doubt            ? Validity::kUnknown
                                              : Validity::kValid;
-  const bool is_blind = has_effect_ == false;
-  verdict.answers = is_blind ? 0 : overlap_count_ + interruption_count_;
-  verdict.missing =
-      is_blind ? "no operation changed the result of an observation" : "no trial had serial runs that succeeded";
+  const std::optional<std::string> reason = WhyNothingWasCompared();
+  verdict.answers = reason.has_value() ? 0 : overlap_count_ + interruption_count_;
+  verdict.missing = reason.value_or("no trial had serial runs that succeeded");
   std::set<std::string> unexplained = unstable_;
   for (const TokenPlace& time : known_.times) unexplained.erase(time.field);
   Json::Array cured;

@@ -38,19 +38,22 @@ class SerialJudge {
   };
 
   bool IsAnomaly(const Mismatch& mismatch, const Findings& findings) const;
-  void AddWalk(const SerialTrial& trial, TrialCheck* check);
+  bool IsObservation(const TrialCall& call) const;
+  bool HasComparedEffect() const;
+  std::optional<std::string> WhyNothingWasCompared() const;
 
   const SerialOptions& options_;
   KnownValues known_;
   std::set<std::string> unstable_;
   std::vector<Findings> findings_;
   std::optional<Anomaly> interference_;
-  std::optional<bool> has_effect_;           // on an observation; nullopt without a walk, as in a saved failure
+  std::vector<SerialTrial> walks_;           // a saved failure has none
   std::map<std::string, int64_t> overlaps_;  // by operation
   int64_t overlap_count_ = 0;
   int64_t interruption_count_ = 0;
   std::set<std::string> spoiled_;
   std::set<std::string> masked_;
+  std::set<std::string> compared_;
   std::set<std::string> ignored_;
   std::map<std::string, std::string> cured_;  // a refusal that ended after a wait, by operation
 };

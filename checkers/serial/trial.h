@@ -32,6 +32,7 @@ enum class RunMode : char {
   kSerial = 's',
   kImmediate = 'i',  // serial, but without the wait between `a` and `b`
   kLate = 'l',       // serial, with a long wait before one step
+  kSlowClock = 'd',  // serial, and each clock read of a server is delayed during a step
   kSlowOperation = 'o',
   kSlowWorker = 'q',
   kConcurrent = 'c',
@@ -40,6 +41,11 @@ enum class RunMode : char {
   kUntouched = 'u',  // only observed
   kUnchecked = 'w',
 };
+
+// Whether a run of that mode can serve as a model.
+inline bool IsSerial(RunMode mode) {
+  return mode == RunMode::kSerial || mode == RunMode::kImmediate || mode == RunMode::kLate;
+}
 
 // "t003r012sba" is run 12 of trial 3: a serial one, in which `b` begins before `a`. All keys have the same length,
 // because results may contain sizes.

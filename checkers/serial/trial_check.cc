@@ -66,9 +66,7 @@ TrialCheck::TrialCheck(const SerialTrial* trial, const SerialOptions* options, c
     for (const TrialCall* call : AllCallsOf(run)) {
       if (IsCured(*call)) cured_.insert(KindOfRefusal(call->refusal));
     }
-    const bool is_serial =
-        run.mode == RunMode::kSerial || run.mode == RunMode::kImmediate || run.mode == RunMode::kLate;
-    if (!is_serial || run.observations.empty()) continue;
+    if (!IsSerial(run.mode) || run.observations.empty()) continue;
     // The fault of an earlier trial may have left a dead connection in a pool.
     if (trial_.kind != kFaultTrial || !HasFailedCall(&run)) serial_.push_back(&run);
   }

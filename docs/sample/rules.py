@@ -3,7 +3,7 @@ import gyre
 
 
 class Retries(gyre.Workload):
-    required_labels = ["a value is sent"]  # a sweep warns if no seed has it
+    required_labels = ["a value is sent"]  # a sweep passes only if a seed has it
 
     def check_events(self, events: list[gyre.Event]) -> None:
         copies: dict[object, list[gyre.Event]] = {}

@@ -7,17 +7,17 @@ namespace {
 
 // By code; the names and the column `definite` are Maelstrom's.
 constexpr ErrorCode kErrorCodes[] = {
-    {0, "timeout", false},
-    {1, "node-not-found", true},
-    {kNotSupported, "not-supported", true},
-    {kTemporarilyUnavailable, "temporarily-unavailable", true},
-    {12, "malformed-request", true},
-    {13, "crash", false},
-    {14, "abort", true, true},
-    {kKeyDoesNotExist, "key-does-not-exist", true, true},
-    {21, "key-already-exists", true, true},
-    {22, "precondition-failed", true, true},
-    {30, "txn-conflict", true, true},
+    {0, "timeout", false, Answer::kNone},
+    {1, "node-not-found", true, Answer::kRefused},
+    {kNotSupported, "not-supported", true, Answer::kRefused},
+    {kTemporarilyUnavailable, "temporarily-unavailable", true, Answer::kRefused},
+    {12, "malformed-request", true, Answer::kRefused},
+    {13, "crash", false, Answer::kNone},
+    {14, "abort", true, Answer::kRefused, true},
+    {kKeyDoesNotExist, "key-does-not-exist", true, Answer::kDeclined, true},
+    {21, "key-already-exists", true, Answer::kDeclined, true},
+    {22, "precondition-failed", true, Answer::kDeclined, true},
+    {30, "txn-conflict", true, Answer::kRefused, true},
 };
 
 }  // namespace
@@ -31,14 +31,14 @@ const ErrorCode* FindErrorCode(int64_t code) {
 Completion ErrorCompletion(const Json& reply, const Json& value, bool idempotent) {
   const Json* code = reply.Find("code");
   const Json* text = reply.Find("text");
-  const ErrorCode* known = code != nullptr && code->is_int() ? FindErrorCode(code->AsInt()) : nullptr;
+  const bool has_code = code != nullptr && code->is_int();
+  const ErrorCode* known = has_code ? FindErrorCode(code->AsInt()) : nullptr;
   Json name = known != nullptr ? Json(known->name) : code != nullptr ? *code : Json("unknown");
   const bool definite = known != nullptr && known->definite;
   Completion completion;
   completion.type = definite || idempotent ? OpType::kFail : OpType::kInfo;
   completion.value = value;
-  // Without a code, a missing key looks like an outage, and must not fail the recovery check.
-  completion.is_rejection = code == nullptr || !code->is_int();
+  if (has_code) completion.answer = known != nullptr ? known->answer : Answer::kRefused;
   completion.error = Json(Json::Array{std::move(name), text != nullptr ? *text : Json()});
   return completion;
 }
@@ -62,9 +62,7 @@ bool IsRejection(const Op& completion) {
 
 Completion MalformedReply(const Json& value, const std::string& node, ReplyFault fault) {
   Json exception = Json::ObjectOf({{"class", "malformed-reply"}, {"node", node}, {"facts", fault.facts}});
-  Completion completion = {OpType::kInfo, value, Json(), std::move(exception), std::move(fault)};
-  completion.is_rejection = true;  // the node has responded, and its finding says more than an outage would
-  return completion;
+  return {OpType::kInfo, value, Json(), std::move(exception), std::move(fault)};
 }
 
 Completion TimeoutCompletion(const Json& value, bool idempotent) {

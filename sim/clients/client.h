@@ -29,6 +29,14 @@ struct ReplyFault {
   bool invalidates = true;  // the run; else it is only reported
 };
 
+// What the response to an operation says about the system, from the worst to the best.
+enum class Answer : uint8_t {
+  kNone,      // silence, a crash error or a malformed reply
+  kRefused,   // the node works, but could not serve the request: "not the leader", a conflict
+  kDeclined,  // a failure that the data may justify: "sold out", a failed compare-and-set
+  kServed,    // a result, which the checker sees
+};
+
 // How an operation ends. type is kOk, kFail or kInfo. value replaces the invocation's value.
 struct Completion {
   OpType type = OpType::kOk;
@@ -36,8 +44,7 @@ struct Completion {
   Json error;
   Json exception;
   std::optional<ReplyFault> fault = {};  // of the reply that ended it
-  // The system declined the operation, as in "sold out". The recovery check accepts that as a response.
-  bool is_rejection = false;
+  Answer answer = Answer::kNone;         // ignored if the type is kOk
 };
 
 using ClientAction = std::variant<Rpc, Completion>;
@@ -77,6 +84,7 @@ struct ErrorCode {
   int code;
   const char* name;
   bool definite;
+  Answer answer;
   bool is_rejection = false;  // the system works, and declined the request because of its data
 };
 // nullptr for a code that the protocol does not name (indefinite).

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
+#include "sim/base/digest.h"
 #include "sim/history/errors.h"
 #include "sim/net/envelope.h"
 
@@ -29,8 +30,7 @@ ClientThreads::ClientThreads(const std::vector<std::string>* nodes, uint32_t con
       transit_(transit),
       findings_(findings),
       step_(queue->MakeAlarm("clients", StepClients{})),
-      threads_(concurrency),
-      watch_(servers_.size()) {
+      threads_(concurrency) {
   for (uint32_t i = 0; i < threads_.size(); ++i) {
     threads_[i].index = i;
     threads_[i].process = ProcessId(static_cast<int32_t>(i));
@@ -198,6 +198,7 @@ void ClientThreads::SendRequest(Thread& thread, Rpc rpc, Instant now) {
     CHECK_THAT(transit_->roster().Find(rpc.dest, &message.dest), "a client sends to an unknown node: " + rpc.dest);
   }
   ++thread.requests;
+  thread.asks_driver = !rpc.dest.empty();
   thread.awaited = thread.next_msg_id++;
   thread.request = std::move(rpc.body);
   SetRequestBody(thread.request, thread.awaited, &message);
@@ -265,26 +266,51 @@ void ClientThreads::OnRefused(NodeId src, MessageId id, Instant now) {
   if (std::holds_alternative<Completion>(action) && thread.requests == 1) {
     action = Completion{OpType::kFail, thread.op.value, kConnectionRefused, Json()};
   }
+  if (Completion* completion = std::get_if<Completion>(&action)) completion->answer = Answer::kNone;
   Act(thread, std::move(action), now);
+}
+
+// A library may call any error a definite failure, so the packets decide whether the system has responded. They are
+// those of the client's own node, unless the driver has not tried that node.
+Answer ClientThreads::AnswerOf(const Thread& thread, const Op& op, Answer reported) const {
+  if (spec_.is_served) return spec_.is_served(op) ? Answer::kServed : Answer::kRefused;
+  if (op.type == OpType::kOk) return Answer::kServed;
+  if (!thread.asks_driver) return reported;
+  DriverTraffic latest;
+  for (const auto& [node, traffic] : driver_traffic_) {
+    const bool is_own = node == servers_[thread.index % servers_.size()].value() && traffic.request >= op.time;
+    latest = is_own ? traffic : DriverTraffic{std::max(latest.request, traffic.request),
+                                              std::max(latest.response, traffic.response)};
+    if (is_own) break;
+  }
+  const bool has_response = latest.response >= op.time;
+  if (!has_response && latest.request >= op.time) return Answer::kNone;
+  // The exception of an operation that has never worked may be a mistake in the workload.
+  if (reported == Answer::kNone && !watch_.AnsweredKinds().contains(std::string(op.f.text()))) return Answer::kDeclined;
+  return has_response || reported == Answer::kDeclined ? reported : Answer::kNone;
 }
 
 void ClientThreads::Complete(Thread& thread, Completion completion, Instant now) {
   CHECK(completion.type != OpType::kInvoke);
   Op op = std::move(thread.op);
   op.type = completion.type;
-  op.value = std::move(completion.value);
+  const Json arguments = std::exchange(op.value, std::move(completion.value));
   op.error = std::move(completion.error);
   op.exception = std::move(completion.exception);
   watch_.OnCompletion(op.f.text(), IsAnswered(op) || thread.requests == 0);
   if (thread.requests > 0) {
-    const bool is_declined = is_probing_ && completion.is_rejection && !watch_.IsDriverIgnoredSince(op.time);
-    const bool is_served = is_declined || (spec_.is_served ? spec_.is_served(op) : IsAnswered(op));
-    const auto node = static_cast<uint32_t>(thread.index % servers_.size());
-    // The outcome of a user's test says nothing about a single node.
-    const bool is_silent = !spec_.is_served && (op.type == OpType::kInfo || op.error == Json("net-timeout"));
-    watch_.Add(
-        {node, std::string(op.f.text()), op.time, is_served, op.error, completion.is_rejection || IsRejection(op),
-         spec_.must_recover ? std::optional(thread.index) : std::nullopt, is_silent && !is_served, is_probing_, now});
+    const Answer answer = AnswerOf(thread, op, completion.answer);
+    watch_.Add({.node = static_cast<uint32_t>(thread.index % servers_.size()),
+                .f = std::string(op.f.text()),
+                .invoked = op.time,
+                .is_served = spec_.is_served ? spec_.is_served(op) : IsAnswered(op),
+                .error = op.error.is_null() ? op.exception.Field("class") : op.error,
+                .is_rejected = completion.answer == Answer::kDeclined || IsRejection(op),
+                .thread = spec_.must_recover ? std::optional(thread.index) : std::nullopt,
+                .answer = answer,
+                .is_probe = is_probing_,
+                .completed = now,
+                .arguments = Hash64(arguments.Dump())});
   }
   Record(std::move(op), now);
   thread.busy = false;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -55,6 +56,9 @@ class ClientThreads {
   // Like StartPhase, for the recovery check. No override can remove its operations.
   void StartProbes(GeneratorPtr generator, Instant at);
   ServiceWatch& watch() { return watch_; }
+  // A packet of the driver of a workload program has reached that node, or data of that node has reached the driver.
+  void OnDriverRequest(uint32_t node, Instant now) { driver_traffic_[node].request = now; }
+  void OnDriverResponse(uint32_t node, Instant now) { driver_traffic_[node].response = now; }
 
   // An operation of the nemesis, begun and done at once.
   void RecordNemesis(Atom f, Json asked, Json done, Instant now);
@@ -75,11 +79,18 @@ class ClientThreads {
     Json request;                    // its last request, without msg_id
     uint64_t awaited = 0;            // the request's msg_id
     uint32_t requests = 0;           // of the operation so far
+    bool asks_driver = false;        // and not its node
     MessageId sent;                  // the message of that request
     absl::flat_hash_set<uint64_t> given_up;  // ids of requests of `client` that timed out; looked up only
     AlarmId timeout;
   };
 
+  struct DriverTraffic {
+    Instant request;
+    Instant response;
+  };
+
+  Answer AnswerOf(const Thread& thread, const Op& op, Answer reported) const;
   GeneratorContext& Refresh(Instant now);
   Generated NextOperation(Instant now);
   void Dispatch(Emit emit, Instant now);
@@ -107,6 +118,7 @@ class ClientThreads {
   std::vector<Op> ops_;
   uint64_t operations_ = 0;
   ServiceWatch watch_;
+  std::map<uint32_t, DriverTraffic> driver_traffic_;  // the latest, by node
   bool is_probing_ = false;
   bool is_draining_ = false;
   std::set<std::string> idle_faults_;

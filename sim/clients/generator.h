@@ -27,6 +27,7 @@ struct GeneratorContext {
   std::vector<int32_t> free_threads;  // in the order in which they should be tried (round robin)
   std::vector<int32_t> all_threads;   // the threads this generator may use, ascending
   std::vector<ProcessId> process_of;  // by client thread
+  bool is_probing = false;            // in the recovery check, where each thread should try each kind of operation
   // Slow periods (SimulationConfig::pace_changes) do not count against time limits.
   bool may_slow_down = false;
   bool is_slow = false;

@@ -1,3 +1,6 @@
+// Each node is probed, with one operation at a time, until it has answered or its time is over. The pauses grow with
+// the time that has passed, so a wait of minutes costs few operations. A workload draws its own operations, so a rare
+// kind may not come up: a subject that has not failed yet gets only a limited number of probes.
 #include "sim/clients/recovery.h"
 
 #include <algorithm>
@@ -15,80 +18,94 @@ namespace gyre {
 namespace {
 
 constexpr Duration kGapBetweenProbes = Milliseconds(10);
-constexpr Duration kShortestPauseBetweenRounds = Milliseconds(250);
-// Faults may have kept a rare kind of operation from ever getting an answer. One round may not include that kind.
-constexpr uint64_t kMaxRoundsForAnswer = 6;
+// The probes of one node, as multiples of ProbePlan::per_node.
+constexpr uint64_t kProbesForUntriedSubject = 8;
+constexpr uint64_t kMaxProbes = 60;
 
 class ProbeGenerator : public Generator {
  public:
-  ProbeGenerator(std::shared_ptr<Generator> workload, const ServiceWatch* watch, uint64_t round, bool is_brief,
-                 Instant deadline)
-      : workload_(std::move(workload)),
-        watch_(watch),
-        round_(round),
-        left_(round),
-        is_brief_(is_brief),
-        deadline_(deadline) {}
+  ProbeGenerator(std::shared_ptr<Generator> workload, const RecoveryWatch* watch, const ProbePlan& plan)
+      : workload_(std::move(workload)), watch_(watch), plan_(plan) {}
 
   Generated Next(const GeneratorContext& context) override {
-    if (!start_.has_value()) {
-      start_ = context.now;
-      next_ = context.now + kGapBetweenProbes;
+    if (lanes_.empty()) {
+      lanes_.resize(plan_.is_per_client ? context.concurrency : std::min(context.nodes, context.concurrency));
+      start_ = last_ = context.now;
     }
-    if (left_ == 0) {
-      if (context.free_threads.size() < context.all_threads.size()) return Pending{};
-      if (!NeedsAnotherRound(context.now)) return Exhausted{};
-      left_ = round_;
-      next_ = std::min(context.now + std::max(kShortestPauseBetweenRounds, (context.now - *start_) / 2), deadline_);
+    const std::vector<Outage> outages = watch_->Outages();
+    std::vector<Instant> due;
+    for (uint32_t i = 0; i < lanes_.size(); ++i) due.push_back(DueTimeOf(i, outages, context));
+    if (std::ranges::min(due) == Instant::Max()) return Exhausted{};
+    offered_ = context;
+    offered_.is_probing = true;
+    offered_.free_threads.clear();
+    Instant wake = Instant::Max();
+    for (const int32_t thread : context.free_threads) {
+      const size_t lane = LaneOf(thread);
+      if (lanes_[lane].is_busy) continue;
+      if (due[lane] <= context.now) offered_.free_threads.push_back(thread);
+      if (due[lane] > context.now) wake = std::min(wake, due[lane]);
     }
-    if (context.now < next_) return Pending{next_};
-    Generated next = workload_->Next(context);
-    Pending* pending = std::get_if<Pending>(&next);
+    if (offered_.free_threads.empty()) return Pending{wake};
+    Generated next = workload_->Next(offered_);
+    const Pending* pending = std::get_if<Pending>(&next);
     if (pending == nullptr) return next;
-    if (context.now >= deadline_) return Exhausted{};
-    pending->until = std::min(pending->until, deadline_);
-    return next;
+    if (context.now >= plan_.deadline) return Exhausted{};
+    return Pending{std::min({pending->until, wake, plan_.deadline})};
   }
 
   void Taken(const GeneratorContext& context, const Emit& emit) override {
-    workload_->Taken(context, emit);
-    next_ = context.now + kGapBetweenProbes;
-    --left_;
-    if (!is_brief_) return;
-    probed_.insert(static_cast<uint32_t>(emit.thread) % context.nodes);
-    if (probed_.size() == std::min(context.nodes, context.concurrency)) left_ = 0;
+    workload_->Taken(offered_, emit);
+    Lane& lane = lanes_[LaneOf(emit.thread)];
+    lane = {lane.probes + 1, context.now, true};
+    last_ = context.now;
   }
 
   void Update(const GeneratorContext& context, const Op& op, int32_t thread) override {
+    if (op.type != OpType::kInvoke) lanes_[LaneOf(thread)].is_busy = false;
     workload_->Update(context, op, thread);
   }
 
   GeneratorPtr Clone(std::string) const override { CHECK_THAT(false, "probes cannot be cloned"); }
 
  private:
-  // Timeouts may use up a short limit before there are enough attempts for a verdict.
-  bool NeedsAnotherRound(Instant now) {
-    if (std::exchange(is_brief_, false)) return watch_->HasFailingOperation();
-    const std::vector<Outage> outages = watch_->Outages();
-    const bool has_rounds = ++rounds_ < kMaxRoundsForAnswer;
-    if (now < deadline_) {
-      return std::ranges::any_of(outages, &Outage::is_certain) ||
-             (has_rounds && (!outages.empty() || watch_->HasUnansweredKind()));
+  // The clients of one node, or one client that must recover.
+  struct Lane {
+    uint64_t probes = 0;
+    Instant last;
+    bool is_busy = false;
+  };
+
+  size_t LaneOf(int32_t thread) const { return static_cast<size_t>(thread) % lanes_.size(); }
+
+  // Instant::Max() if the lane needs no more probes.
+  Instant DueTimeOf(uint32_t index, const std::vector<Outage>& outages, const GeneratorContext& context) const {
+    const Lane& lane = lanes_[index];
+    const bool is_established = std::ranges::any_of(outages, &Outage::is_established);
+    if (is_established && context.now >= plan_.deadline) return Instant::Max();
+    bool is_untried = lane.probes == 0 || (plan_.follows_faults && lane.probes < plan_.per_node);
+    // An operation may be waiting for one at another node, so a lasting outage concerns all lanes.
+    bool is_failing = is_established;
+    for (const Outage& outage : outages) {
+      const auto& [thread, node, f] = outage.subject;
+      if (thread.value_or(index) != index || node.value_or(index % context.nodes) != index % context.nodes) continue;
+      (outage.weight == Outage::Weight::kUntried ? is_untried : is_failing) = true;
     }
-    const auto lacks_attempts = [](const Outage& outage) { return outage.attempts < kFewestFailedProbes; };
-    return has_rounds && !outages.empty() && std::ranges::all_of(outages, lacks_attempts);
+    const Instant soonest = last_ + kGapBetweenProbes;
+    if (is_failing && (context.now < plan_.deadline || lane.probes < kMaxProbes * plan_.per_node)) {
+      const Duration pause = (lane.last - start_) / static_cast<int64_t>(2 * plan_.per_node);
+      return std::max(soonest, std::min(lane.last + std::max(pause, Duration()), plan_.deadline));
+    }
+    return is_untried && lane.probes < kProbesForUntriedSubject * plan_.per_node ? soonest : Instant::Max();
   }
 
   const std::shared_ptr<Generator> workload_;
-  const ServiceWatch* const watch_;
-  const uint64_t round_;
-  uint64_t left_;  // in this round
-  uint64_t rounds_ = 0;
-  bool is_brief_;              // this round
-  std::set<uint32_t> probed_;  // the nodes of a brief round
-  const Instant deadline_;
-  std::optional<Instant> start_;
-  Instant next_;
+  const RecoveryWatch* const watch_;
+  const ProbePlan plan_;
+  std::vector<Lane> lanes_;
+  GeneratorContext offered_;  // in the last call of Next
+  Instant start_;
+  Instant last_;  // of any probe
 };
 
 // Names a fault after which even a correct system may need an operator. Empty if there was none.
@@ -111,9 +128,10 @@ RunFinding RecoveryFinding(const std::string& node, Json facts, const RecoveryCh
 
 bool IsMalformedReply(const RunFinding& finding) { return finding.facts.Find("misfit") != nullptr; }
 
+bool NeverAnswers(const RunFinding& finding) { return finding.facts.StringField("what") == "never-answers"; }
+
 bool IsWarningOfPass(const RunFinding& finding) {
-  constexpr std::string_view kKinds[] = {kEndlessTraffic, kFailedAgain, kReconnectLoop,
-                                         kSilentNode,     kStall,       kThreadDied};
+  constexpr std::string_view kKinds[] = {kEndlessTraffic, kFailedAgain, kReconnectLoop, kStall, kThreadDied};
   return std::ranges::count(kKinds, finding.kind) > 0 || (IsMalformedReply(finding) && !finding.invalidates);
 }
 
@@ -127,9 +145,8 @@ std::string ErrorAsText(const Json& error) {
   return text;
 }
 
-GeneratorPtr Probes(std::shared_ptr<Generator> workload, const ServiceWatch* watch, uint64_t round, bool is_brief,
-                    Instant deadline) {
-  return std::make_unique<ProbeGenerator>(std::move(workload), watch, round, is_brief, deadline);
+GeneratorPtr Probes(std::shared_ptr<Generator> workload, const RecoveryWatch* watch, const ProbePlan& plan) {
+  return std::make_unique<ProbeGenerator>(std::move(workload), watch, plan);
 }
 
 std::vector<std::string> FaultsSince(const std::vector<Fault>& faults, Duration served,
@@ -155,22 +172,27 @@ std::vector<std::string> FaultsSince(const std::vector<Fault>& faults, Duration 
   return {names.begin(), names.end()};
 }
 
-RunFinding OutageFinding(const Outage& outage, const std::string& node, const RecoveryCheck& check) {
-  const bool has_faults = !check.faults.empty();
-  const char* const what = outage.last_served == Instant() && !outage.thread.has_value() ? "never-answers"
-                           : !has_faults                                                 ? "stops-answering"
-                           : check.repeats_test                                          ? "test-never-passes"
-                           : outage.thread.has_value()                                   ? "client-never-recovers"
-                           : outage.node.has_value()                                     ? "node-never-recovers"
-                                                                                         : "never-recovers";
+RunFinding OutageFinding(const Outage& outage, const std::vector<std::string>& nodes, const RecoveryCheck& check) {
+  const auto& [thread, node, f] = outage.subject;
+  const bool is_proven = outage.weight == Outage::Weight::kProven && outage.is_established();
+  const bool is_of_one_node = node.has_value() && nodes.size() > 1;
+  const char* const what = !is_proven                                               ? "keeps-failing"
+                           : outage.last_served == Instant() && !thread.has_value() ? "never-answers"
+                           : check.faults.empty()                                   ? "stops-answering"
+                           : check.repeats_test                                     ? "test-never-passes"
+                           : thread.has_value()                                     ? "client-never-recovers"
+                           : is_of_one_node                                         ? "node-never-recovers"
+                                                                                    : "never-recovers";
   Json facts = Json::ObjectOf({{"what", what},
-                               {"f", outage.f.empty() ? "operation" : outage.f},
+                               {"f", thread.has_value() ? "operation" : outage.last.f},
                                {"attempts", outage.attempts},
                                {"served_ns", outage.last_served.ns()},
-                               {"error", ErrorAsText(outage.error)}});
-  if (outage.thread.has_value()) facts.Set("client", ClientName(*outage.thread + 1));
-  if (outage.node.has_value()) facts.Set("only_at", node);
-  return RecoveryFinding(node, std::move(facts), check);
+                               {"error", ErrorAsText(outage.last.error)}});
+  if (thread.has_value()) facts.Set("client", ClientName(*thread + 1));
+  if (is_of_one_node) facts.Set("only_at", nodes[*node]);
+  RunFinding finding = RecoveryFinding(nodes[node.value_or(outage.last.node)], std::move(facts), check);
+  finding.casts_doubt = !is_proven && std::exchange(finding.invalidates, false);
+  return finding;
 }
 
 RunFinding IgnoredRequestFinding(const std::string& node, bool is_test_unfinished, const RecoveryCheck& check) {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/clients/generator.h"
-#include "sim/clients/service_watch.h"
+#include "sim/clients/recovery_watch.h"
 #include "sim/events/findings.h"
 #include "sim/faults/nemesis.h"
 
@@ -20,24 +20,24 @@ inline constexpr char kNoRecovery[] = "no-recovery";
 inline constexpr char kEndlessTraffic[] = "endless-traffic";
 inline constexpr char kFailedAgain[] = "failed-again";
 inline constexpr char kReconnectLoop[] = "reconnect-loop";
-inline constexpr char kSilentNode[] = "silent-node";
 inline constexpr char kStall[] = "stall";
 inline constexpr char kThreadDied[] = "thread-died";
+// Whether the finding is the outage of an operation that has never worked.
+bool NeverAnswers(const RunFinding& finding);
 // Whether the finding says what did not work in a run that may be valid.
 bool IsWarningOfPass(const RunFinding& finding);
 // Such a finding has one of several kinds. Coverage::warnings has them all under this key.
 inline constexpr char kMalformedReply[] = "malformed-reply";
 bool IsMalformedReply(const RunFinding& finding);
 
-// One or two failures may be bad luck, such as message loss or a transaction conflict.
-inline constexpr uint64_t kFewestFailedProbes = 5;
-
-// Emits operations of `workload` in rounds of `round` operations, with growing pauses. It ends after a round without an
-// outage, or at `deadline`. An outage that is not certain, or a kind of operation that was never answered, gets only a
-// few more rounds. With `is_brief`, one operation at each node is enough if no operation is failing. `watch` is
-// borrowed.
-GeneratorPtr Probes(std::shared_ptr<Generator> workload, const ServiceWatch* watch, uint64_t round, bool is_brief,
-                    Instant deadline);
+struct ProbePlan {
+  uint64_t per_node = 0;        // as in SimulationLoad
+  bool follows_faults = false;  // otherwise the load has just shown which operations work
+  bool is_per_client = false;   // each client must recover, and not only each node
+  Instant deadline;
+};
+// Emits operations of `workload` until `watch`, which is borrowed, has no outage, or until the deadline.
+GeneratorPtr Probes(std::shared_ptr<Generator> workload, const RecoveryWatch* watch, const ProbePlan& plan);
 
 // The circumstances of a recovery check.
 struct RecoveryCheck {
@@ -47,8 +47,8 @@ struct RecoveryCheck {
   bool repeats_test = false;  // its operations are runs of the user's test
 };
 
-// `node` is where the operation fails, or the first node if it fails at every node.
-RunFinding OutageFinding(const Outage& outage, const std::string& node, const RecoveryCheck& check);
+// `nodes` are those that clients ask.
+RunFinding OutageFinding(const Outage& outage, const std::vector<std::string>& nodes, const RecoveryCheck& check);
 // The finding for a server that has ignored a request of a user's test.
 RunFinding IgnoredRequestFinding(const std::string& node, bool is_test_unfinished, const RecoveryCheck& check);
 // The finding for a container whose health check no longer passes.

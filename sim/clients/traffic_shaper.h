@@ -15,7 +15,8 @@ class TrafficShaper {
   struct Controls {
     std::function<void(Instant at)> wake_generator;
     std::function<absl::Status(std::string_view request, Instant now)> request_fault;  // as for gyre-fault
-    std::function<void(Instant now)> favor_pauses;  // threads pause more often for a moment
+    std::function<void(Instant now)> favor_pauses;                       // threads pause more often for a moment
+    std::function<void(Duration delay, Instant now)> delay_clock_reads;  // of all servers; 0 ends that
   };
 
   virtual ~TrafficShaper() = default;

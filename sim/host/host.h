@@ -39,6 +39,7 @@ struct ProcessReport {
   std::set<std::string> unpaused;        // as in PauseAudit
   bool has_threads = false;              // and is a server
   bool has_paused = false;
+  bool has_sanitizer = false;  // as in NodeState
   Json leak;  // facts of the first leaking event, as a finding has them, or null
 };
 

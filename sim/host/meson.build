@@ -56,7 +56,7 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'machine/clock_reads.cc', 'machine/drawn_machine.cc', 'machine/machine_draws.cc', 'machine/process_delays.cc', 'machine/reuse.cc',
   'process_node_machine.cc', 'pauses/pause_windows.cc', 'pauses/line_stops_brief.cc', 'pauses/unarmed_sites.cc',
   'debug/inspect_node.cc', 'source/heap_search.cc',
-  'calls/leak_checker.cc', 'calls/renames.cc', 'files/project_scan.cc', 'files/split_directory.cc',
+  'calls/leak_checker.cc', 'calls/sanitizer_output.cc', 'calls/renames.cc', 'files/project_scan.cc', 'files/split_directory.cc',
   'calls/write_guard.cc', 'files/private_root.cc', 'start/machine_view.cc',
   'files/project_copy.cc', 'files/python_cache.cc', 'tracee/copy_paths.cc', 'tracee/used_pages.cc',
   kwargs: host_code, dependencies: [history, host_arch_libraries, libdw, libzstd, sim_nodes, threads])

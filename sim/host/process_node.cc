@@ -16,6 +16,7 @@
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/call_trace.h"
 #include "sim/host/calls/disk.h"
+#include "sim/host/calls/sanitizer_output.h"
 #include "sim/host/calls/shared_ports.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/jit_code.h"
@@ -39,6 +40,7 @@
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/sandbox.h"
 #include "sim/host/start/shared_volumes.h"
+#include "sim/host/step_meter.h"
 #include "sim/host/threads/code_watch.h"
 #include "sim/host/threads/scheduler.h"
 #include "sim/host/threads/standstill.h"
@@ -285,6 +287,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   // The clock of a command shows its date when it first runs.
   if (HasOwnDate() && node.turns == 0) gyre::SetRealTime(node, real_time_ - node.now());
   const int64_t own_start = node.now();
+  const StepMeter meter(node);
   const bool starts = node.clock.starts();
   // The lead that the start-up had for free stays free: it differs with the length of the program's path.
   node.clock.free_time = starts ? kFreeAtStart : kFreeInStep + std::max<int64_t>(started_at_ - start, 0);
@@ -316,6 +319,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
 
   StepResult result;
   LimitOutput();
+  result.work = meter.Finish(node);
   const int64_t lines_read = static_cast<int64_t>(node.in.TakeLinesRead());
   NoteInput(LocalInstant(start), static_cast<uint64_t>(lines_read));
   busy_until_ = start + config_.service_time.ns() * std::max<int64_t>(1, lines_read);
@@ -337,10 +341,9 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   if (ends && node.code != nullptr) node.code->AtCrashPoint();
   if (ends && !loses_power) CloseSockets();
   if (node.network != nullptr) result.packets = node.network->TakePackets();
-  const int64_t end = node.now();
-  result.reached = LocalInstant(end);
+  result.reached = LocalInstant(node.now());
   if (ends) Release();
-  if (loses_power) LoseUnsynced(end, &result);
+  if (loses_power) LoseUnsynced(result.reached.ns(), &result);
   return result;
 }
 
@@ -384,6 +387,10 @@ Inspection ProcessNode::Inspect(bool is_last) {
     return state_ == nullptr ? StepResult() : Step(LocalInstant(time), {}, LocalInstant::Max());
   };
   return is_last ? InspectWithJava(*state_, step) : InspectNode(*state_);
+}
+
+void ProcessNode::DelayClockReads(Duration time) {
+  if (state_ != nullptr) state_->clock.read_delay_us = static_cast<int32_t>(time.ns() / 1000);
 }
 
 void ProcessNode::SetRealTime(Duration ahead) {
@@ -432,6 +439,9 @@ void ProcessNode::TakeFindings(StepResult* result) {
   }
   result->fault_requests = std::exchange(node.fault_requests, {});
   result->log = copy_.has_value() ? WithOriginalPaths(node.err.TakeBytes()) : node.err.TakeBytes();
+  for (std::string& report : TakeSanitizerReports(node)) {
+    result->sanitizer_reports.push_back(copy_.has_value() ? WithOriginalPaths(report) : std::move(report));
+  }
   node.assertions.Read();
   result->assertions = node.assertions.TakeBytes();
   for (NodeFinding& finding : node.findings) result->findings.push_back(std::move(finding));
@@ -514,6 +524,7 @@ void ProcessNode::Observe() {
   if (state_->lines != nullptr) report.unpaused.merge(state_->lines->audit().Unpaused());
   report.has_threads |= state_->has_threads && IsServer(spec_);
   report.has_paused |= state_->has_paused;
+  report.has_sanitizer |= state_->has_sanitizer;
   report.stops += state_->stops;
   report.calls += state_->call_count;
   if (report.leak.is_null()) report.leak = state_->leak;

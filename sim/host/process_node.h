@@ -64,6 +64,7 @@ class ProcessNode : public Node, public Machine {
   void AnswerFaultRequest(std::string error) override;
   std::vector<Packet> ResetsOfPeers() const override;
   Inspection Inspect(bool is_last) override;
+  void DelayClockReads(Duration time) override;
   void set_start_delays(StartDelays delays) { start_delays_ = std::move(delays); }
   // nullptr while the node is not running.
   NodeState* state() const { return state_.get(); }

@@ -63,7 +63,7 @@ struct OutcomesSeen {
   uint64_t ok = 0;
   uint64_t failed = 0;
   uint64_t unknown = 0;
-  bool is_excused = false;  // it never succeeded, and only the faults kept that from making the verdict unknown
+  bool is_excused = false;  // it never succeeded during the load, but the recovery check has excused that
   uint64_t unserved = 0;    // the failed and unknown ones, except rejections such as a conflict
 
   auto operator<=>(const OutcomesSeen& other) const = default;

@@ -196,7 +196,16 @@ void FaultInjector::Attach(const std::shared_ptr<TrafficShaper>& shaper) {
   const auto favor_pauses = [this](Instant now) {
     if (hooks_->at_fault) hooks_->at_fault(now);
   };
-  shaper->Attach({[this](Instant at) { clients_->StepBy(at); }, request, favor_pauses});
+  const auto delay_clock_reads = [servers = system_.servers](Duration delay, Instant now) {
+    const auto apply = [delay](Machine& machine) {
+      machine.DelayClockReads(delay);
+      return std::vector<NodeFinding>();
+    };
+    for (uint32_t node = 0; node < servers->size(); ++node) {
+      if (servers->role(node) == NodeRole::kServer) servers->Alter(node, apply, now);
+    }
+  };
+  shaper->Attach({[this](Instant at) { clients_->StepBy(at); }, request, favor_pauses, delay_clock_reads});
   system_.transit->DelaySends(config_->driver, [shaper](const DataSend& send) { return shaper->OnSend(send); });
 }
 

@@ -1,3 +1,8 @@
+// The probes decide whether a node has stopped answering. A cause only explains that, or ends the wait early. Reading
+// stacks is slow, so the nodes are examined at doubling intervals.
+//
+// gyre cannot repeat the requests of a user's test. A server that has ignored such a request may be holding a long
+// poll, or may have a protocol without responses, so it fails only if its threads show why.
 #include "sim/loop/liveness.h"
 
 #include <algorithm>
@@ -11,11 +16,6 @@ namespace {
 // With an evident cause, the system gets this part of the limit of the recovery check.
 constexpr int64_t kEvidentShareOfLimit = 10;
 constexpr size_t kMaxExaminedNodes = 16;
-constexpr uint64_t kMessagesOfStorm = 50'000;
-constexpr uint64_t kMessagesOfWarning = 10'000;
-constexpr uint64_t kMessagesPerOperationOfWarning = 1000;
-// Two nodes may forward a request to each other until an election ends.
-constexpr Duration kCalmBeforeStorm = Seconds(5);
 // TrafficWatch may date the start of a cycle so much too early.
 constexpr Duration kErrorOfCycleStart = Seconds(1);
 
@@ -33,7 +33,8 @@ Liveness::Liveness(const SimulationConfig* config, const std::vector<std::string
       harness_(*harness),
       watch_(*watch),
       faults_(*faults),
-      findings_(*findings) {
+      findings_(*findings),
+      recovery_(std::min(static_cast<uint32_t>(asked().size()), config->concurrency)) {
   watch_.Listen([this](const Attempt& attempt) { OnAttempt(attempt); });
 }
 
@@ -66,15 +67,9 @@ bool Liveness::HasIgnoredRequest() const {
 bool Liveness::Streak::IsLong() const { return count >= 8 && end - begin >= Seconds(5); }
 
 void Liveness::OnAttempt(const Attempt& attempt) {
-  servers_.traffic().OnOperation();
   const std::optional<Instant> calm = faults_.calm_since();
-  const bool is_unexplained = attempt.is_silent && attempt.invoked >= calm.value_or(Instant::Max());
-  const TrafficCycle* const cycle = attempt.is_silent ? servers_.traffic().CycleAt(attempt.completed) : nullptr;
-  if (cycle != nullptr && cycle->first_seen >= main_start_ &&
-      (cycle->since >= attempt.invoked - kErrorOfCycleStart || OutweighsLoad(*cycle))) {
-    if (std::exchange(storm_since_, cycle->since) != cycle->since) victim_of_storm_.clear();
-    if (is_unexplained) victim_of_storm_ = attempt.f;
-  }
+  recovery_.Add(attempt, calm);
+  const bool is_unexplained = attempt.answer == Answer::kNone && attempt.invoked >= calm.value_or(Instant::Max());
   if (is_unexplained) {
     ++timeouts_[asked()[attempt.node]];
   } else if (!timeouts_.empty()) {
@@ -95,54 +90,10 @@ void Liveness::OnAttempt(const Attempt& attempt) {
                              {"error", ErrorAsText(attempt.error)}});
 }
 
-Json Liveness::CycleFacts(const TrafficCycle& cycle) const {
-  Json::Array hops;
-  for (const auto& [src, dest, name] : cycle.hops) {
-    hops.push_back(
-        Json::ObjectOf({{"what", "hop"}, {"src", servers_.name(src)}, {"dest", servers_.name(dest)}, {"name", name}}));
-  }
-  return Json::ObjectOf({{"what", "endless-traffic"},
-                         {"node", servers_.name(cycle.hops[0].src)},
-                         {"name", cycle.hops[0].name},
-                         {"hops", std::move(hops)},
-                         {"per_second", cycle.per_second},
-                         {"since_ns", cycle.since.ns()}});
-}
-
-bool Liveness::OutweighsLoad(const TrafficCycle& cycle) const {
-  return cycle.count >= std::max(kMessagesOfWarning, watch_.invocations() * kMessagesPerOperationOfWarning);
-}
-
-bool Liveness::EndsByStorm(Instant now) {
-  const TrafficCycle* const cycle = servers_.traffic().CycleAt(now);
-  if (cycle == nullptr || cycle->count < kMessagesOfStorm || config_.recover_within == Duration()) return false;
-  const std::optional<Instant> calm = faults_.calm_since();
-  // If each operation adds messages that never end, the nodes will stop answering later. A fault also changes the rate.
-  const bool grows = cycle->first_seen >= std::max(main_start_, calm.value_or(Instant::Max())) &&
-                     cycle->per_second >= 2 * cycle->first_per_second && OutweighsLoad(*cycle);
-  if (!grows && cycle->since != storm_since_) return false;
-  if (!calm.has_value()) {
-    // A fault may explain the timeouts so far.
-    if (!std::exchange(has_suspended_faults_, true)) faults_.Suspend(kCalmBeforeStorm * 3, now);
-    return false;
-  }
-  return (grows || !victim_of_storm_.empty()) && (!has_faults() || now >= *calm + kCalmBeforeStorm) && ReportCycle(now);
-}
-
-bool Liveness::ReportCycle(Instant now) {
-  const TrafficCycle* const cycle = servers_.traffic().CycleAt(now);
-  if (cycle == nullptr || config_.recover_within == Duration()) return false;
-  Json facts = Json::ObjectOf({{"what", victim_of_storm_.empty() ? "storm-grows" : "storm-times-out"}});
-  if (!victim_of_storm_.empty()) facts.Set("f", victim_of_storm_);
-  const Json cause = CycleFacts(*cycle);
-  AddOutage({now, cause.Find("node")->AsString(), kNoRecovery, std::move(facts)}, Stall{cause, {}, now, true}, now);
-  return true;
-}
-
 // The nodes that clients ask come first, in case there are too many.
 void Liveness::Examine(bool is_last, Instant now) {
   std::vector<std::string> names;
-  for (const Outage& outage : watch_.Outages()) names.push_back(asked()[outage.node.value_or(0)]);
+  for (const Outage& outage : ReportedOutages()) names.push_back(asked()[outage.subject.node.value_or(0)]);
   names.insert(names.end(), config_.nodes.begin(), config_.nodes.end());
   examinations_.clear();
   for (const std::string& name : names) {
@@ -158,7 +109,7 @@ std::optional<Stall> Liveness::StallOf(const std::string& node, Instant served, 
   std::optional<Stall> first;
   if (const TrafficCycle* cycle = servers_.traffic().CycleAt(now)) {
     const bool is_new = cycle->first_seen >= std::max(main_start_, served - kErrorOfCycleStart);
-    if (is_new) first = {CycleFacts(*cycle), Stall::Weight::kDefect, cycle->since + kErrorOfCycleStart};
+    if (is_new) first = {servers_.CycleFacts(*cycle), Stall::Weight::kDefect, cycle->since + kErrorOfCycleStart};
   }
   for (const auto& [index, examined] : examinations_) {
     if (!node.empty() && examined.node != node) continue;
@@ -170,16 +121,27 @@ std::optional<Stall> Liveness::StallOf(const std::string& node, Instant served, 
   return first;
 }
 
-// An outage that is not certain needs a cause in the silent node itself, and one that is more than slowness.
 std::optional<Stall> Liveness::StallOf(const Outage& outage, Instant now) const {
-  std::optional<Stall> own =
-      outage.node.has_value() ? StallOf(asked()[*outage.node], outage.last_served, now) : std::nullopt;
-  if (own.has_value() && own->weight == Stall::Weight::kDefect) return own;
-  if (outage.is_certain || !outage.node.has_value()) {
-    const std::optional<Stall> any = StallOf("", outage.last_served, now);
-    if (!own.has_value() || any->weight < own->weight) own = any;
+  const std::optional<uint32_t>& node = outage.subject.node;
+  const std::optional<Stall> own = node.has_value() ? StallOf(asked()[*node], outage.last_served, now) : std::nullopt;
+  const std::optional<Stall> any = StallOf("", outage.last_served, now);
+  return own.has_value() && own->weight <= any->weight ? own : any;
+}
+
+// The weightiest outage of each node, or only one that all nodes have.
+std::vector<Outage> Liveness::ReportedOutages() const {
+  const auto weight_of = [](const Outage& each) { return std::pair(each.is_established(), each.weight); };
+  std::vector<Outage> all = recovery_.Outages();
+  std::ranges::stable_sort(all, std::greater(), weight_of);
+  std::vector<Outage> outages;
+  for (Outage& outage : all) {
+    const std::optional<uint32_t> node = outage.subject.node;
+    if (outage.weight == Outage::Weight::kUntried) continue;
+    if (!outages.empty() && (weight_of(outage) != weight_of(outages[0]) || !outages[0].subject.node)) break;
+    const auto is_same = [&](const Outage& each) { return each.subject.node == node; };
+    if (std::ranges::none_of(outages, is_same)) outages.push_back(std::move(outage));
   }
-  return outage.is_certain || (own.has_value() && own->weight != Stall::Weight::kHint) ? own : std::nullopt;
+  return outages;
 }
 
 std::optional<Stall> Liveness::StallOfIgnoringServer() const {
@@ -210,10 +172,8 @@ bool Liveness::IsEvident(const std::optional<Stall>& stall, Instant now) const {
 bool Liveness::IsCauseEvident(Instant now) {
   if (!check_start_.has_value()) check_start_ = now;
   if (now < next_examination_) return false;
-  std::vector<Outage> outages = watch_.Outages();
-  std::erase_if(outages, [](const Outage& outage) { return outage.attempts < kFewestFailedProbes; });
-  if (outages.empty()) return false;
-  // Reading stacks is slow, so the time between two examinations doubles.
+  const std::vector<Outage> outages = ReportedOutages();
+  if (outages.empty() || !outages[0].is_established() || outages[0].weight != Outage::Weight::kProven) return false;
   const Duration waited = now - *check_start_;
   const Duration first_wait = config_.recover_within / kEvidentShareOfLimit;
   next_examination_ = *check_start_ + (waited < first_wait ? first_wait : waited * 2);
@@ -275,12 +235,11 @@ void Liveness::AddOutage(RunFinding finding, const std::optional<Stall>& stall, 
   Add(std::move(finding));
 }
 
-void Liveness::ReportRecovery(bool is_test_unfinished, Instant now) {
+bool Liveness::ReportRecovery(bool is_test_unfinished, Instant now) {
   // A crash during the check explains the outage better.
-  if (findings_.invalidated()) return;
+  if (findings_.invalidated()) return false;
   const RecoveryCheck check = CheckAt(now);
-  std::vector<Outage> outages = watch_.Outages();
-  std::erase_if(outages, [](const Outage& outage) { return outage.attempts < kFewestFailedProbes; });
+  const std::vector<Outage> outages = ReportedOutages();
   std::vector<RunFinding> services;
   for (const auto& [node, output] : harness_.Unhealthy()) {
     const std::string& name = nodes_[node];
@@ -288,29 +247,26 @@ void Liveness::ReportRecovery(bool is_test_unfinished, Instant now) {
   }
   for (const uint32_t node : servers_.UnstableNodes(now)) services.push_back(CrashLoopFinding(nodes_[node], check));
   const bool has_ignored_request = is_test_unfinished || has_stalled_server_;
-  if (outages.empty() && services.empty() && !has_ignored_request) return;
+  if (outages.empty() && services.empty() && !has_ignored_request) {
+    const auto is_unprobed = [](const Outage& each) { return each.subject.f.empty() && each.attempts == 0; };
+    return !watch_.is_probing() || std::ranges::none_of(recovery_.Outages(), is_unprobed);
+  }
   Examine(true, now);
-
-  std::vector<uint32_t> reported;
   for (const Outage& outage : outages) {
-    const std::optional<Stall> stall = StallOf(outage, now);
-    if ((!outage.is_certain && !stall.has_value()) || std::ranges::count(reported, outage.node.value_or(0)) > 0)
-      continue;
-    reported.push_back(outage.node.value_or(0));
-    AddOutage(OutageFinding(outage, asked()[reported.back()], check), stall, outage.last_served);
-    if (!outage.node.has_value()) break;
+    AddOutage(OutageFinding(outage, asked(), check), StallOf(outage, now), outage.last_served);
   }
   for (RunFinding& finding : services) AddOutage(std::move(finding), StallOf("", Instant(), now), main_start_);
   const std::optional<Stall> stall = StallOfIgnoringServer();
-  if (!has_ignored_request || !reported.empty() || !services.empty() || !stall.has_value()) return;
+  if (!has_ignored_request || !outages.empty() || !services.empty() || !stall.has_value()) return true;
   RunFinding finding = IgnoredRequestFinding(stall->facts.Find("node")->AsString(), is_test_unfinished, check);
   finding.casts_doubt = stall->weight == Stall::Weight::kHint && std::exchange(finding.invalidates, false);
   AddOutage(std::move(finding), stall, now);
+  return true;
 }
 
 void Liveness::ReportStall(Instant now) {
-  const std::optional<Outage> outage = watch_.LastFailure(faults_.calm_since().value_or(Instant::Max()));
-  if (!outage.has_value() && !((findings_.invalidated() || watch_.HasFailingOperation()) && HasIgnoredRequest()))
+  const std::optional<Outage> outage = recovery_.LastSilence(faults_.calm_since().value_or(Instant::Max()));
+  if (!outage.has_value() && !((findings_.invalidated() || recovery_.HasFailingOperation()) && HasIgnoredRequest()))
     return;
   Examine(true, now);
   const std::optional<Stall> stall =
@@ -330,11 +286,7 @@ void Liveness::AddWarnings(Instant now) {
     if (death == errors.end()) continue;
     Add(Warning(nodes_[node], kThreadDied, DeathFacts(nodes_[node], death->logged, death->first), now));
   }
-  for (const auto& [node, count] : watch_.SilentNodes()) {
-    Add(Warning(asked()[node], kSilentNode, Json::ObjectOf({{"what", "silent-node"}, {"attempts", count}}), now));
-  }
   if (!relapse_.is_null()) Add(Warning("", kFailedAgain, relapse_, now));
-  const TrafficCycle* const cycle = servers_.traffic().CycleAt(now);
   if (const std::optional<ReconnectLoop>& loop = servers_.traffic().reconnect_loop()) {
     if (servers_.name(loop->client) == config_.test || loop->since < main_start_) return;
     Add(Warning(servers_.name(loop->client), kReconnectLoop,
@@ -344,8 +296,6 @@ void Liveness::AddWarnings(Instant now) {
                                 {"length_ns", (loop->until - loop->since).ns()},
                                 {"since_ns", loop->since.ns()}}),
                 now));
-  } else if (cycle != nullptr && watch_.is_probing() && OutweighsLoad(*cycle)) {
-    Add(Warning(servers_.name(cycle->hops[0].src), kEndlessTraffic, CycleFacts(*cycle), now));
   }
 }
 

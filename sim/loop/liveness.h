@@ -1,5 +1,6 @@
-// Liveness: decides whether the system has stopped answering, finds the cause, and warns about what did not work in a
-// run that passes. The simulation owns it, and runs the phases of the recovery check. One thread.
+// Liveness: reports the outages that the recovery check has found (sim/clients/recovery.h), explains each with a cause,
+// and warns about what did not work in a run that passes. The simulation owns it, and runs the phases of that check.
+// One thread.
 #pragma once
 
 #include <cstdint>
@@ -25,23 +26,20 @@ class Liveness {
            const Harness* harness, ServiceWatch* watch, FaultInjector* faults, Findings* findings);
 
   void BeginMainPhase(Instant now) { main_start_ = now; }
+  const RecoveryWatch& recovery() const { return recovery_; }
   // The services whose health belongs to the recovery check.
   std::vector<uint32_t> WatchedServices() const;
   // Whether a server has not responded to its last request.
   bool HasIgnoredRequest() const;
-
-  // Call after each event of the load. Returns true, with a finding, if a cycle of messages has become a storm.
-  bool EndsByStorm(Instant now);
-  // For a run that must end because its messages multiply. Returns true, with a finding, if they form a cycle.
-  bool ReportCycle(Instant now);
 
   // Call during the recovery check. True if the cause of an outage makes it useless to wait any longer.
   bool IsCauseEvident(Instant now);
   // The same after a user's test has ended. False while a server that has ignored a request looks
   // stalled, but may still recover.
   bool AreServersSettled(Instant now);
-  // Ends the recovery check. With `is_test_unfinished`, a user's test has not exited in time.
-  void ReportRecovery(bool is_test_unfinished, Instant now);
+  // Ends the recovery check. With `is_test_unfinished`, a user's test has not exited in time. Returns false if the run
+  // had already failed, or if a node got no probe.
+  bool ReportRecovery(bool is_test_unfinished, Instant now);
   // For a run without the recovery check: if operations have stopped working, their cause is a warning.
   void ReportStall(Instant now);
   void AddWarnings(Instant now);
@@ -61,14 +59,13 @@ class Liveness {
   bool IgnoresRequest(uint32_t node) const;
   bool HasHealthCheck(uint32_t node) const;
   void OnAttempt(const Attempt& attempt);
-  bool OutweighsLoad(const TrafficCycle& cycle) const;
   void Examine(bool is_last, Instant now);
   bool IsEvident(const std::optional<Stall>& stall, Instant now) const;
   // An empty `node` stands for any node. REQUIRES: the nodes were examined.
   std::optional<Stall> StallOf(const std::string& node, Instant served, Instant now) const;
   std::optional<Stall> StallOf(const Outage& outage, Instant now) const;
+  std::vector<Outage> ReportedOutages() const;
   std::optional<Stall> StallOfIgnoringServer() const;
-  Json CycleFacts(const TrafficCycle& cycle) const;
   RecoveryCheck CheckAt(Instant now) const;
   void AddOutage(RunFinding finding, const std::optional<Stall>& stall, Instant served);
   void Add(RunFinding finding);
@@ -80,14 +77,12 @@ class Liveness {
   ServiceWatch& watch_;
   FaultInjector& faults_;
   Findings& findings_;
+  RecoveryWatch recovery_;
   Instant main_start_;
   std::map<uint32_t, NodeExamination> first_examinations_;  // by node
   std::map<uint32_t, NodeExamination> examinations_;        // the last ones
   std::optional<Instant> check_start_;
   Instant next_examination_;
-  std::optional<Instant> storm_since_;  // of the last cycle during which an operation timed out
-  std::string victim_of_storm_;         // the kind of such an operation, if no fault explains its timeout
-  bool has_suspended_faults_ = false;
   bool has_cause_ = false;
   bool has_stalled_server_ = false;           // at the last call of AreServersSettled
   std::map<std::string, uint64_t> timeouts_;  // by node: in a row, of operations without a fault

@@ -6,6 +6,14 @@
 
 namespace gyre {
 
+std::vector<std::string> ProgramsIn(const SimulationConfig& config) {
+  std::vector<std::string> names = config.nodes;
+  for (const NodeSpec& other : config.others) {
+    if (other.role == NodeRole::kClient) names.push_back(other.name);
+  }
+  return names;
+}
+
 absl::Status CheckNodeNames(const std::vector<std::string>& names) {
   absl::flat_hash_set<std::string> seen;
   for (const std::string& name : names) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/base/colors.h"
+#include "sim/base/concat.h"
 #include "sim/loop/servers.h"
 #include "sim/net/envelope.h"
 #include "sim/test_output/runners.h"
@@ -46,6 +47,41 @@ Json Servers::LogFacts(uint32_t node) {
   const auto death = std::ranges::find_if(errors, [](const RepeatedError& each) { return each.logged.ends_thread; });
   if (death != errors.end()) facts.Set("death", DeathFacts(names_[node], death->logged, death->first));
   return facts;
+}
+
+Json Servers::CycleFacts(const TrafficCycle& cycle) const {
+  Json::Array hops;
+  for (const auto& [src, dest, type] : cycle.hops) {
+    hops.push_back(Json::ObjectOf({{"what", "hop"}, {"src", name(src)}, {"dest", name(dest)}, {"name", type}}));
+  }
+  return Json::ObjectOf({{"what", "endless-traffic"},
+                         {"node", name(cycle.hops[0].src)},
+                         {"name", cycle.hops[0].name},
+                         {"hops", std::move(hops)},
+                         {"per_second", cycle.per_second},
+                         {"since_ns", cycle.since.ns()}});
+}
+
+uint64_t Servers::Backlog() const {
+  uint64_t backlog = queue_->size();
+  for (uint32_t node = 0; node < servers_.size(); ++node) {
+    if (IsRunning(node)) backlog += servers_[node].inbox.size() + progress(node).lines_unread;
+  }
+  return backlog;
+}
+
+std::string Servers::DescribeWork() const {
+  // A message also causes steps and system calls.
+  constexpr double kMaxEventsPerMessage = 10;
+  const uint32_t node = budget_.BusiestNode();
+  const WorkBudget::Account& account = budget_.account(node);
+  const std::optional<TrafficCycle::Hop>& hop = traffic_.commonest();
+  if (hop.has_value() && account.messages * kMaxEventsPerMessage >= account.all) {
+    return Concat("The commonest message is \"", Excerpt(hop->name), "\", as from ", name(hop->src), " to ",
+                  name(hop->dest));
+  }
+  return Concat(name(node) == config_->test ? "The test" : name(node), " keeps running",
+                account.place.empty() ? "" : " in ", account.place);
 }
 
 void Servers::ReportHabits(Instant now) {

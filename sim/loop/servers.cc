@@ -82,7 +82,8 @@ Servers::Servers(const SimulationConfig* config, std::vector<std::unique_ptr<Nod
       servers_(nodes->size()),
       pairs_(config->nodes.size()),
       assertions_(&names_, findings),
-      traffic_(NodesOfSystem(*config), config->nodes.size()) {
+      traffic_(NodesOfSystem(*config), config->nodes.size()),
+      budget_(nodes->size(), config->nodes.size()) {
   for (const NodeSpec& other : config->others) names_.push_back(other.name);
   for (uint32_t i = 0; i < servers_.size(); ++i) {
     const std::string& name = names_[i];
@@ -294,6 +295,7 @@ void Servers::Step(uint32_t node, Instant now) {
     const uint32_t slot = server.inbox[i];
     transit_->Receive(slot, now);
     if (server.role == NodeRole::kServer) pairs_.Take(node, transit_->at(slot).type);
+    if (!traffic_.IsWatched(transit_->at(slot).src.value())) budget_.OnRequest();
     traffic_.OnArrival(transit_->at(slot).src.value(), node, transit_->at(slot).type);
     FormatLine(transit_->at(slot), transit_->roster(), lines_[i]);
     transit_->Release(slot);
@@ -307,6 +309,8 @@ void Servers::Step(uint32_t node, Instant now) {
   const absl::Span<const std::string> inbox =
       server.is_created ? absl::MakeConstSpan(server.engine_lines) : absl::MakeConstSpan(lines_.data(), count);
   StepResult result = server.node->Step(start, inbox, server.clock.ToLocal(until));
+  budget_.OnStep(node, result.work);
+  if (!traffic_.IsWatched(node) && !result.log.empty()) budget_.OnOutputOfTest(node);
   server.engine_lines.clear();
   has_runner_started_ = has_runner_started_ || result.ends_runner_start;
   for (size_t i = 0; i < count; ++i) {
@@ -369,6 +373,7 @@ void Servers::PublishLine(uint32_t node, std::string_view line, Instant now) {
   std::optional<LineProblem> problem = reader_.Read(ids_[node], line, &transit_->at(slot));
   if (!problem.has_value() || problem->is_warning) {
     servers_[node].has_sent = true;
+    budget_.OnSend(node);
     traffic_.OnSend(node, transit_->at(slot).dest.value(), transit_->at(slot).type, now);
     transit_->Send(slot, ids_[node], now);
     if (problem.has_value() && !std::exchange(servers_[node].is_warned, true)) {
@@ -437,9 +442,11 @@ void Servers::ExcuseRestarts(std::function<bool()> follows_fault) {
   assertions_.excuses_exit = [this, follows_fault](uint32_t node, int64_t status, Instant now) {
     std::string log = WithoutColors(servers_[node].log_tail);
     log.resize(std::min(log.size(), log.rfind("{\"antithesis_assert")));
-    if (status > kStatusOfSignals || EndsWithDefect(log) || !follows_fault()) return false;
+    const bool is_expected = config_->expected_exits.contains({names_[node], status});
+    if (!is_expected && (status > kStatusOfSignals || EndsWithDefect(log) || !follows_fault())) return false;
     servers_[node].has_excused_restart = true;
-    Json facts = Json::ObjectOf({{"what", "restarted-by-policy"}, {"how", Concat("exit ", status)}});
+    Json facts = Json::ObjectOf({{"what", is_expected ? "expected-exit" : "restarted-by-policy"},
+                                 {"how", death(node).empty() ? Concat("exit ", status) : death(node)}});
     if (!log.empty()) facts.Set("stderr", TailWithError(log, kLogTailBytes));
     AddFinding(node, {"exit", std::move(facts), false}, now);
     return true;
@@ -515,31 +522,24 @@ void Servers::AddFindings(uint32_t node, std::vector<NodeFinding> findings, Inst
 void Servers::TakeLogs(uint32_t node, const StepResult& result, Instant now) {
   if (!result.log.empty()) Log(node, result.log, now);
   if (servers_[node].role == NodeRole::kService && !servers_[node].is_created) return;
-  // A race detector changes only the exit status, and a server never exits.
-  const bool is_server = servers_[node].role == NodeRole::kServer && names_[node] != config_->test;
-  if (const std::string_view race = is_server ? DataRaceIn(result.log) : ""; !race.empty()) {
-    Json facts = Json::ObjectOf({{"what", "data-race"}, {"stderr", race.substr(0, 4 * kLogTailBytes)}});
-    AddFinding(node, {"data-race", std::move(facts), true}, now);
-  }
-  if (MayEndSanitizerReport(result.log)) TakeSanitizerReport(node, result.log, now);
+  for (const std::string& text : result.sanitizer_reports) TakeSanitizerReport(node, text, now);
   assertions_.Read(node, Assertions::Stream::kLog, result.log, now);
   assertions_.Read(node, Assertions::Stream::kFile, result.assertions, now);
 }
 
 // A report need not change an exit status, and may come from a process whose status nobody reads.
-void Servers::TakeSanitizerReport(uint32_t node, const std::string& bytes, Instant now) {
-  const std::string& tail = servers_[node].log_tail;
-  const std::optional<SanitizerReport> report =
-      SanitizerReportIn(tail.size() > bytes.size() ? tail : bytes, bytes.size());
-  if (!report.has_value()) return;
+void Servers::TakeSanitizerReport(uint32_t node, const std::string& text, Instant now) {
+  const SanitizerReport report = ReadSanitizerReport(text);
   servers_[node].has_sanitizer_report = true;
-  Json facts = Json::ObjectOf({{"what", report->line.empty() ? "sanitizer-without-line" : "sanitizer"},
-                               {"tool", report->tool},
-                               {"defect", report->defect},
-                               {"source", report->line},
-                               {"function", report->function},
-                               {"stderr", report->text.substr(0, 4 * kLogTailBytes)}});
-  AddFinding(node, {report->defect == "data race" ? "data-race" : "sanitizer", std::move(facts), true}, now);
+  Json facts = report.tool.empty()
+                   ? Json::ObjectOf({{"what", "data-race"}})
+                   : Json::ObjectOf({{"what", report.line.empty() ? "sanitizer-without-line" : "sanitizer"},
+                                     {"tool", report.tool},
+                                     {"defect", report.defect},
+                                     {"source", report.line},
+                                     {"function", report.function}});
+  facts.Set("stderr", report.text.substr(0, 4 * kLogTailBytes));
+  AddFinding(node, {report.defect == "data race" ? "data-race" : "sanitizer", std::move(facts), true}, now);
 }
 
 void Servers::Log(uint32_t node, std::string_view bytes, Instant now) {
@@ -561,13 +561,6 @@ std::vector<uint32_t> Servers::UnfinishedTests() const {
     }
   }
   return tests;
-}
-
-bool Servers::HasGrowingBacklog(const RunTotals& now) {
-  if (!backlog_.IsDue(now.messages)) return false;
-  uint64_t backlog = queue_->size();
-  for (const Server& server : servers_) backlog += server.inbox.size() + server.node->progress().lines_unread;
-  return backlog_.Multiplies(now, backlog, config_->nodes.size());
 }
 
 std::pair<std::string, uint64_t> Servers::BusiestSender() const {

@@ -26,8 +26,8 @@
 #include "sim/loop/coverage.h"
 #include "sim/loop/simulation_config.h"
 #include "sim/loop/stall.h"
-#include "sim/loop/storm.h"
 #include "sim/loop/traffic_watch.h"
+#include "sim/loop/work_budget.h"
 #include "sim/net/envelope.h"
 #include "sim/net/packet_transit.h"
 #include "sim/net/transit.h"
@@ -140,7 +140,11 @@ class Servers {
   const std::vector<RepeatedError>& Errors(uint32_t node) { return servers_[node].errors.Errors(); }
   // Adds findings about nodes that leave their input unread, spin or poll.
   void ReportHabits(Instant now);
+  Json CycleFacts(const TrafficCycle& cycle) const;
+  // A sentence without its period: the commonest message, or the place of the busiest node's loop.
+  std::string DescribeWork() const;
   TrafficWatch& traffic() { return traffic_; }
+  WorkBudget& budget() { return budget_; }
 
   const std::string& name(uint32_t node) const { return names_[node]; }
   bool IsRunning(uint32_t node) const { return death(node).empty() && !servers_[node].paused_at.has_value(); }
@@ -178,8 +182,8 @@ class Servers {
   std::vector<uint32_t> UnfinishedTests() const;
   // Who sent the most messages, and how many: where to look when they go round and round.
   std::pair<std::string, uint64_t> BusiestSender() const;
-  // Whether the nodes seem to be in an endless loop of messages (storm.h).
-  bool HasGrowingBacklog(const RunTotals& now);
+  // The messages that are in flight, or that a running node has not read.
+  uint64_t Backlog() const;
 
  private:
   struct Server {
@@ -253,7 +257,7 @@ class Servers {
   void AddFindings(uint32_t node, std::vector<NodeFinding> findings, Instant now);
   // What it wrote beside its messages.
   void TakeLogs(uint32_t node, const StepResult& result, Instant now);
-  void TakeSanitizerReport(uint32_t node, const std::string& bytes, Instant now);
+  void TakeSanitizerReport(uint32_t node, const std::string& text, Instant now);
   void Log(uint32_t node, std::string_view bytes, Instant now);
   void Record(JournalRecord::Kind kind, uint32_t node, std::string_view text, Instant now);
 
@@ -270,6 +274,7 @@ class Servers {
   DeliveryPairs pairs_;
   Assertions assertions_;
   TrafficWatch traffic_;
+  WorkBudget budget_;
   std::vector<std::string> lines_;  // of the step under way; kept for their capacity
   std::unique_ptr<Node> vacant_;    // stands in for the containers that do not exist
   std::vector<EngineInput> engine_inputs_;
@@ -279,7 +284,6 @@ class Servers {
   bool has_runner_started_ = false;
   std::function<void(uint32_t, std::string_view, Instant)> log_listener_;
   std::function<void(uint32_t, Instant)> leader_listener_;
-  BacklogWatch backlog_;
 };
 
 }  // namespace gyre

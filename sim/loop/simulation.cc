@@ -33,17 +33,10 @@ namespace gyre {
 namespace {
 
 constexpr uint64_t kProgressEvery = 4096;  // events
+// Progress names the busiest work of a run that has spent this part of its budget.
+constexpr uint64_t kSlowShareOfBudget = 50;
 
 Instant current_virtual_time;
-
-// The nodes that are no services.
-std::vector<std::string> ProgramsIn(const SimulationConfig& config) {
-  std::vector<std::string> names = config.nodes;
-  for (const NodeSpec& other : config.others) {
-    if (other.role == NodeRole::kClient) names.push_back(other.name);
-  }
-  return names;
-}
 
 // Ids of the nodes that clients ask, of those of all nodes.
 std::vector<NodeId> AskedOf(const SimulationConfig& config, const std::vector<NodeId>& nodes) {
@@ -67,7 +60,7 @@ class Simulation {
         converges_(load.converges),
         main_generator_(std::move(load.generator)),
         probes_(std::move(load.probes)),
-        probes_per_node_(load.probes_per_node),
+        probe_plan_{.per_node = load.probes_per_node, .is_per_client = load.client.must_recover, .deadline = {}},
         transit_(config.network, &hooks, &queue_),
         packet_transit_(&hooks, &queue_, &transit_),
         findings_(hooks.journal),
@@ -77,7 +70,8 @@ class Simulation {
                  hooks.decisions, &queue_, &transit_, &findings_),
         struck_(ProgramsIn(config)),
         faults_(&config, &struck_, &hooks, &queue_, &transit_, &packet_transit_, &servers_, &harness_, &clients_),
-        liveness_(&config, &struck_, &servers_, &harness_, &clients_.watch(), &faults_, &findings_) {
+        liveness_(&config, &struck_, &servers_, &harness_, &clients_.watch(), &faults_, &findings_),
+        storm_(&servers_, &clients_.watch(), &faults_, &findings_) {
     harness_.OnStopFaults([this](Duration time, Instant now) {
       if (phase_ == Phase::kMain) faults_.Suspend(time, now);
     });
@@ -111,14 +105,12 @@ class Simulation {
   void CheckHealth(Instant now);
   void ContinueHealthCheck(Instant now);
   void ReportRecovery(Instant now);
-  void EndByStorm(Instant now);
   void Enter(Phase phase, Instant now);
   void End(EndReason reason, Json facts, Instant now);
   void CheckBudgets(Instant now);
-  bool IsStorm(Instant now) const;
-  // Adds who sent the most.
-  Json WithBusiestSender(Json facts) const;
-  Json StormFacts() const;
+  void CheckWork(Instant now);
+  void EndAtLimit(EndReason reason, Json facts, Instant now);
+  void ReportProgress(Instant now);
   SimulationResult Result();
 
   const SimulationConfig& config_;
@@ -128,7 +120,7 @@ class Simulation {
   const bool converges_;
   GeneratorPtr main_generator_;
   const std::shared_ptr<Generator> probes_;
-  const uint64_t probes_per_node_;
+  ProbePlan probe_plan_;
   EventQueue queue_;
   Transit transit_;
   PacketTransit packet_transit_;
@@ -137,13 +129,17 @@ class Simulation {
   Harness harness_;
   ClientThreads clients_;
   std::vector<std::string> struck_;  // names of the nodes that faults may affect
+  const int64_t driver_ =            // its index in that list
+      config_.driver.empty() ? -1 : std::ranges::find(struck_, config_.driver) - struck_.begin();
   FaultInjector faults_;
   Liveness liveness_;
+  StormWatch storm_;
   std::optional<EngineLink> engine_;
   FailureWatch failure_{hooks_.is_invalid_prefix};
 
   Phase phase_ = Phase::kInit;
   bool skips_final_ = false;
+  bool has_checked_recovery_ = false;
   std::optional<NetStats> net_before_probes_;
   AlarmId tests_alarm_ = queue_.MakeAlarm("tests", StepClients{});
   Instant tests_deadline_ = Instant::Max();
@@ -156,7 +152,8 @@ class Simulation {
   Instant instant_;               // of the last event, and
   uint64_t events_at_instant_ = 0;  // how many there were at it
 
-  std::optional<RunTotals> invalid_since_;  // when a finding made the run invalid
+  std::optional<Instant> invalid_since_;  // when a finding made the run invalid
+  bool has_storm_finding_ = false;
 };
 
 absl::StatusOr<SimulationResult> Simulation::Run() {
@@ -187,11 +184,10 @@ absl::StatusOr<SimulationResult> Simulation::Run() {
     instant_ = now;
     Dispatch(now, event);
     CheckBudgets(now);
-    if (hooks_.progress && events_ % kProgressEvery == 0) {
-      hooks_.progress({now, clients_.operations(), transit_.sent()});
-    }
+    if (events_ % kProgressEvery == 0) ReportProgress(now);
   }
-  liveness_.AddWarnings(end_);
+  if (!has_storm_finding_) liveness_.AddWarnings(end_);
+  storm_.AddWarning(end_);
   servers_.EndAll(end_);
   if (!machine_.ok()) return machine_;
   return Result();
@@ -296,12 +292,11 @@ void Simulation::Arrive(Instant now, uint32_t slot) {
 
 void Simulation::ArriveInFlow(Instant now, uint32_t flow) {
   std::vector<Packet> packets = packet_transit_.Advance(flow, now);
-  for (size_t i = 0; phase_ == Phase::kProbe && i < packets.size(); ++i) {
-    const Packet& packet = packets[i];
+  for (const Packet& packet : packets) {
     // A datagram without ports is an ICMP error.
     const bool has_data = !packet.bytes.empty() && packet.dest_port != 0;
-    if (struck_[packet.src] == config_.driver) clients_.watch().OnDriverRequest(now);
-    if (struck_[packet.dest] == config_.driver && has_data) clients_.watch().OnDriverResponse(now);
+    if (packet.src == driver_) clients_.OnDriverRequest(packet.dest, now);
+    if (packet.dest == driver_ && has_data) clients_.OnDriverResponse(packet.src, now);
   }
   servers_.Receive(std::move(packets), now);
 }
@@ -351,7 +346,7 @@ void Simulation::OnClientsStep(Instant now) {
   if (phase_ == Phase::kRecovery) Enter(Phase::kFinal, now);
   if (phase_ == Phase::kProbe && liveness_.IsCauseEvident(now)) clients_.Drain();
   if (phase_ == Phase::kMain && config_.fails_fast) {
-    if (invalid_since_.has_value()) failure_.OnFailure(invalid_since_->time);
+    if (invalid_since_.has_value()) failure_.OnFailure(*invalid_since_);
     failure_.Check(clients_.ops(), sent(), now);
     if (failure_.ShouldEnd(now)) clients_.Drain();
   }
@@ -393,17 +388,16 @@ void Simulation::CheckRecovery(Instant now) {
     return End(EndReason::kCompleted, Json(), now);
   }
   const bool has_nothing_to_ask = probes_ == nullptr && liveness_.WatchedServices().empty();
-  if (has_nothing_to_ask && !liveness_.HasIgnoredRequest()) return End(EndReason::kCompleted, Json(), now);
+  if (has_nothing_to_ask && !liveness_.HasIgnoredRequest()) return ReportRecovery(now);
   tests_deadline_ = Instant::Max();
   queue_.ClearAlarm(tests_alarm_);
   net_before_probes_ = transit_.stats();
   phase_ = Phase::kProbe;
   faults_.HealAll(now);
   if (probes_ == nullptr) return CheckHealth(now);
-  const uint64_t round = probes_per_node_ * (config_.asked.empty() ? config_.nodes : config_.asked).size();
-  const bool is_brief = faults_.Past().empty() && clients_.watch().has_served();
-  const Instant deadline = std::max(now, *faults_.healed_at() + config_.recover_within);
-  clients_.StartProbes(Probes(probes_, &clients_.watch(), round, is_brief, deadline), now);
+  probe_plan_.follows_faults = !faults_.Past().empty();
+  probe_plan_.deadline = std::max(now, *faults_.healed_at() + config_.recover_within);
+  clients_.StartProbes(Probes(probes_, &liveness_.recovery(), probe_plan_), now);
 }
 
 void Simulation::CheckHealth(Instant now) {
@@ -428,7 +422,7 @@ void Simulation::ContinueHealthCheck(Instant now) {
 }
 
 void Simulation::ReportRecovery(Instant now) {
-  liveness_.ReportRecovery(false, now);
+  has_checked_recovery_ = liveness_.ReportRecovery(false, now);
   End(EndReason::kCompleted, Json(), now);
 }
 
@@ -442,12 +436,6 @@ void Simulation::GiveUpTests(Instant now) {
   if (config_.recover_within > Duration()) liveness_.ReportRecovery(true, now);
   for (const uint32_t test : servers_.UnfinishedTests()) doubt(test, "client-unfinished");
   for (const auto& [node, until] : harness_.OpenChecks(now)) doubt(node, "check-unfinished");
-  End(EndReason::kCompleted, Json(), now);
-}
-
-// The finding decides the verdict, as a crash does.
-void Simulation::EndByStorm(Instant now) {
-  skips_final_ = true;
   End(EndReason::kCompleted, Json(), now);
 }
 
@@ -467,6 +455,7 @@ void Simulation::Enter(Phase phase, Instant now) {
       record.text = "main";
       main_start_ = now;
       liveness_.BeginMainPhase(now);
+      storm_.BeginMainPhase(now);
       if (hooks_.at_main) hooks_.at_main(now);
       transit_.network().EndCalm();
       clients_.StartPhase(std::move(main_generator_), now);
@@ -501,51 +490,59 @@ void Simulation::End(EndReason reason, Json facts, Instant now) {
   Enter(Phase::kEnd, now);
 }
 
-bool Simulation::IsStorm(Instant now) const {
-  return invalid_since_.has_value() &&
-         IsStormBetween(*invalid_since_, {now, transit_.sent(), clients_.operations()}, config_.nodes.size());
-}
-
-Json Simulation::WithBusiestSender(Json facts) const {
+void Simulation::EndAtLimit(EndReason reason, Json facts, Instant now) {
   const auto [name, count] = servers_.BusiestSender();
+  facts.Set("at_ns", now.ns());
   facts.Set("busiest", name);
   facts.Set("most", count);
-  return facts;
+  End(reason, std::move(facts), now);
 }
 
-Json Simulation::StormFacts() const {
-  const uint64_t sent = transit_.sent() - invalid_since_->messages;
-  const uint64_t operations = clients_.operations() - invalid_since_->operations;
-  Json facts = Json::ObjectOf({{"what", "storm"}, {"since_ns", invalid_since_->time.ns()}, {"sent", sent}});
-  if (operations > 0) facts.Set("an_operation", sent / operations);
-  return WithBusiestSender(std::move(facts));
+void Simulation::ReportProgress(Instant now) {
+  if (!hooks_.progress) return;
+  const bool is_slow = servers_.budget().spent() >= SimulationConfig::kDefaultMaxWork / kSlowShareOfBudget;
+  hooks_.progress({now, clients_.operations(), transit_.sent(), is_slow ? servers_.DescribeWork() : ""});
 }
 
 void Simulation::CheckBudgets(Instant now) {
-  if (!invalid_since_.has_value() && findings_.invalidated()) {
-    invalid_since_ = {now, transit_.sent(), clients_.operations()};
-  }
-  // A user who sets the limit expects that many messages.
-  const bool may_end_storm = !invalid_since_.has_value() && phase_ != Phase::kEnd &&
-                             config_.max_messages == SimulationConfig::kDefaultMaxMessages;
+  if (!invalid_since_.has_value() && findings_.invalidated()) invalid_since_ = now;
   if (hooks_.interrupted != nullptr && *hooks_.interrupted != 0) {
     End(EndReason::kInterrupted, Json::ObjectOf({{"what", "asked-to-end"}}), now);
   } else if (servers_.stuck().has_value()) {
     End(EndReason::kStuck, *servers_.stuck(), now);
   } else if (sent() >= config_.max_messages || events_ >= config_.max_events) {
-    Json facts = Json::ObjectOf({{"what", "message-limit"}, {"sent", sent()}, {"at_ns", now.ns()}});
-    End(EndReason::kMessageLimit, WithBusiestSender(std::move(facts)), now);
-  } else if (IsStorm(now)) {
-    End(EndReason::kMessageStorm, StormFacts(), now);
-  } else if (may_end_storm && probes_ != nullptr && config_.test.empty() && liveness_.EndsByStorm(now)) {
-    EndByStorm(now);
-  } else if (may_end_storm && servers_.HasGrowingBacklog({now, transit_.sent(), clients_.operations()})) {
-    if (liveness_.ReportCycle(now)) return EndByStorm(now);
-    End(EndReason::kMessageStorm, WithBusiestSender(Json::ObjectOf({{"what", "message-loop"}, {"sent", sent()}})), now);
+    EndAtLimit(EndReason::kMessageLimit, Json::ObjectOf({{"what", "message-limit"}, {"sent", sent()}}), now);
   } else if (events_at_instant_ >= config_.max_events_at_one_instant) {
-    Json facts = Json::ObjectOf({{"what", "livelock"}, {"events", events_at_instant_}, {"at_ns", now.ns()}});
-    End(EndReason::kLivelock, WithBusiestSender(std::move(facts)), now);
+    EndAtLimit(EndReason::kLivelock, Json::ObjectOf({{"what", "livelock"}, {"events", events_at_instant_}}), now);
+  } else if (phase_ != Phase::kEnd && servers_.budget().Settle(now)) {
+    ReportProgress(now);
+    CheckWork(now);
   }
+}
+
+void Simulation::CheckWork(Instant now) {
+  const uint64_t spent = servers_.budget().spent();
+  if (spent >= config_.max_work) {
+    const char* const what = config_.nodes[0] == config_.test ? "work-limit-of-command" : "work-limit";
+    return End(EndReason::kWorkLimit, Json::ObjectOf({{"what", what}, {"work", servers_.DescribeWork()}}), now);
+  }
+  if (!storm_.IsStorm(now)) return;
+  if (invalid_since_.has_value()) {
+    if (spent < SimulationConfig::kDefaultMaxWork / kSlowShareOfBudget) return;
+    return EndAtLimit(EndReason::kMessageStorm, Json::ObjectOf({{"what", "storm"}, {"sent", sent()}}), now);
+  }
+  // A user who sets the limit expects that many messages.
+  if (config_.max_messages != SimulationConfig::kDefaultMaxMessages) return;
+  const bool checks_recovery = config_.recover_within > Duration();
+  const bool has_clients = checks_recovery && probes_ != nullptr && config_.test.empty();
+  const StormWatch::Harm harm = storm_.FindHarm(has_clients, config_.nodes.size(), now);
+  if (harm == StormWatch::Harm::kNone) return;
+  if (!checks_recovery)
+    return EndAtLimit(EndReason::kMessageStorm, Json::ObjectOf({{"what", "message-loop"}, {"sent", sent()}}), now);
+  storm_.Report(harm, now);
+  // The finding decides the verdict, as a crash does.
+  has_storm_finding_ = skips_final_ = true;
+  End(EndReason::kCompleted, Json(), now);
 }
 
 SimulationResult Simulation::Result() {
@@ -558,6 +555,9 @@ SimulationResult Simulation::Result() {
   result.end = end_;
   result.reason = reason_;
   result.skips_final = skips_final_;
+  result.converges = converges_;
+  if (config_.recover_within > Duration() && !config_.skips_recovery_check)
+    result.has_checked_recovery = has_checked_recovery_;
   result.end_facts = std::move(end_facts_);
   result.findings = findings_.Take(end_);
   result.faults = faults_.plan();

@@ -33,7 +33,7 @@ struct SimulationLoad {
   bool converges = true;
   std::vector<SetupRequest> setup;
   std::shared_ptr<Generator> probes;  // the operations of the recovery check; nullptr: none
-  uint64_t probes_per_node = 10;      // in each round of that check
+  uint64_t probes_per_node = 10;      // the unit of that check's effort
   std::shared_ptr<TrafficShaper> shaper;  // optional
 };
 
@@ -45,10 +45,11 @@ enum class EndReason : uint8_t {
   kLivelock,      // max_events_at_one_instant
   kStuck,         // a step's wall limit: no digest
   kInterrupted,   // the caller's `interrupted` flag, or its `until`
+  kWorkLimit,     // max_work
 };
 inline std::string_view ToString(EndReason reason) {
   constexpr std::string_view kNames[] = {"completed", "setup-failed", "message-limit", "message-storm",
-                                         "livelock",  "stuck",        "interrupted"};
+                                         "livelock",  "stuck",        "interrupted",   "work-limit"};
   return kNames[static_cast<size_t>(reason)];
 }
 
@@ -59,6 +60,9 @@ struct SimulationResult {
   Instant end;                // virtual time at the end
   EndReason reason = EndReason::kCompleted;
   bool skips_final = false;   // a crash decided the verdict, so final operations may be missing
+  bool converges = true;      // as in SimulationLoad
+  // Whether the recovery check has probed each node to its end; nullopt: the run has no such check.
+  std::optional<bool> has_checked_recovery;
   Json end_facts;             // why, as the facts of a finding, for any reason but kCompleted
   std::vector<RunFinding> findings;
   std::vector<Fault> faults;  // SimulationConfig::faults, with those that episodes have added

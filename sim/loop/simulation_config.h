@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,7 +41,9 @@ struct SimulationConfig {
   NetworkConfig network;
   static constexpr uint64_t kDefaultMaxMessages = 10'000'000;
   uint64_t max_messages = kDefaultMaxMessages;
-  uint64_t max_events = UINT64_MAX;  // ends the run like max_messages
+  static constexpr uint64_t kDefaultMaxWork = 3'000'000;
+  uint64_t max_work = kDefaultMaxWork;  // in events (work_budget.h)
+  uint64_t max_events = UINT64_MAX;     // ends the run like max_messages
   uint64_t max_events_at_one_instant = 1'000'000;
   size_t max_line_bytes = 16u << 20;
   Duration init_timeout = Seconds(10);
@@ -64,7 +67,8 @@ struct SimulationConfig {
   bool skips_recovery_check = false;        // changes nothing before that check
   std::vector<std::string> health_checked;  // the containers whose health checks belong to the recovery check
   std::vector<std::string> supervised;      // the nodes that restart after an exit
-  std::string test;                         // the node that runs the user's test; empty: none
+  std::set<std::pair<std::string, int64_t>> expected_exits;  // by a node that restarts; a signal is 128 + its number
+  std::string test;                                          // the node that runs the user's test; empty: none
   // Only with a container engine (disturber.h).
   Duration longest_delay;                     // of a packet or of a container's start
   std::vector<std::string> container_faults;  // names of nemeses
@@ -86,6 +90,7 @@ struct Progress {
   Instant now;
   uint64_t operations = 0;
   uint64_t messages = 0;
+  std::string busiest = {};  // the commonest message or the spinning line; empty unless the run is using up its budget
 };
 
 // The objects that the simulation borrows. All must outlive the call. Optional ones may be nullptr.

@@ -16,7 +16,6 @@ constexpr uint64_t kMessagesPerSample = 17;  // a prime, so that each message of
 constexpr uint64_t kMaxSamplesInWindow = 1000;
 constexpr uint64_t kMinSamplesOfHop = 5;
 constexpr uint64_t kMessagesOfLongCycle = 2000;
-constexpr Duration kLongestWindow = Seconds(1);
 constexpr Duration kTightReconnect = Milliseconds(1);
 constexpr uint64_t kMinReconnects = 500;
 
@@ -115,6 +114,7 @@ bool TrafficWatch::IsSampleDue() { return ++sent_ % kMessagesPerSample == 0; }
 void TrafficWatch::Sample(Kind kind, Kind trigger, TrafficCycle::Hop hop, Instant now) {
   if (samples_ == kMaxSamplesInWindow || now - window_start_ >= kLongestWindow) CloseWindow(now);
   ++samples_;
+  ++all_in_window_.try_emplace(kind, Sampled{hop, now}).first->second.samples;
   if (trigger == 0) return;
   Sampled& sampled = window_.try_emplace(kind, Sampled{std::move(hop), now}).first->second;
   ++sampled.samples;
@@ -141,8 +141,10 @@ std::vector<TrafficWatch::Kind> TrafficWatch::CycleInWindow() const {
 }
 
 void TrafficWatch::CloseWindow(Instant now) {
-  // For each operation, every node may send ten messages to every other.
-  const uint64_t explained = std::exchange(operations_, 0) * 10 * servers_ * servers_;
+  const auto most = std::ranges::max_element(all_in_window_, {}, [](const auto& each) { return each.second.samples; });
+  if (most != all_in_window_.end()) commonest_ = most->second.hop;
+  all_in_window_.clear();
+  const uint64_t explained = MessagesExplainedBy(std::exchange(operations_, 0), servers_);
   std::vector<Kind> kinds = CycleInWindow();
   TrafficCycle cycle = {{}, now};
   for (const Kind kind : kinds) {

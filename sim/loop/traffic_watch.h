@@ -31,6 +31,11 @@ struct TrafficCycle {
   uint64_t first_per_second = 0;  // in its first window
 };
 
+// For each operation, every server may send ten messages to every other.
+inline uint64_t MessagesExplainedBy(uint64_t operations, uint64_t servers) {
+  return operations * 10 * servers * servers;
+}
+
 struct ReconnectLoop {
   uint32_t client = 0;
   uint32_t server = 0;
@@ -41,6 +46,9 @@ struct ReconnectLoop {
 
 class TrafficWatch {
  public:
+  // The start of a cycle may be dated so much too early.
+  static constexpr Duration kLongestWindow = Seconds(1);
+
   // `is_watched` has an entry for each node, and is false for the programs that make the load.
   TrafficWatch(const std::vector<bool>& is_watched, uint64_t servers);
 
@@ -55,6 +63,9 @@ class TrafficWatch {
 
   // The cycle that is repeating at this time, far more often than the operations explain.
   const TrafficCycle* CycleAt(Instant now) const;
+  // A message of the commonest type in the last window.
+  const std::optional<TrafficCycle::Hop>& commonest() const { return commonest_; }
+  bool IsWatched(uint32_t node) const { return node < nodes_.size() && nodes_[node].is_watched; }
   // The longest one of the run.
   const std::optional<ReconnectLoop>& reconnect_loop() const { return reconnect_loop_; }
   // Whether the node has received a connection or data on a listening port, and has not responded to any since.
@@ -101,7 +112,6 @@ class TrafficWatch {
     ReconnectLoop loop;
   };
 
-  bool IsWatched(uint32_t node) const { return node < nodes_.size() && nodes_[node].is_watched; }
   void Arrive(uint32_t node, Kind kind);
   bool IsSampleDue();
   void Sample(Kind kind, Kind trigger, TrafficCycle::Hop hop, Instant now);
@@ -115,6 +125,8 @@ class TrafficWatch {
   uint64_t samples_ = 0;     // likewise
   Instant window_start_;
   std::map<Kind, Sampled> window_;
+  std::map<Kind, Sampled> all_in_window_;  // also those without a cause
+  std::optional<TrafficCycle::Hop> commonest_;
   std::array<LoneSteps, 256> lone_steps_ = {};  // by the kind modulo the size
   std::optional<TrafficCycle> cycle_;           // of the last window
   std::vector<Kind> kinds_of_cycle_;

@@ -26,6 +26,7 @@ class IdleMachine final : public Machine {
   void AnswerFaultRequest(std::string) override {}
   std::vector<Packet> ResetsOfPeers() const override { return {}; }
   Inspection Inspect(bool) override { return {}; }
+  void DelayClockReads(Duration) override {}
 
  private:
   Duration ahead_;

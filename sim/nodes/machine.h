@@ -111,6 +111,8 @@ class Machine {
   virtual std::vector<Packet> ResetsOfPeers() const = 0;
   // Only reads the node, unless `is_last`. Then a JVM runs to print its threads, and the node can only be killed.
   virtual Inspection Inspect(bool is_last) = 0;
+  // Until the next call or the end of the incarnation, each clock read takes so much longer, in whole microseconds.
+  virtual void DelayClockReads(Duration time) = 0;
 };
 
 }  // namespace gyre

@@ -26,6 +26,13 @@ struct NodeDeath {
   bool disk_failed = false;   // it ended by itself, after a fault of its disk had struck it
 };
 
+// The work inside a step, for the run's budget (sim/loop/work_budget.h).
+struct StepWork {
+  uint64_t calls = 0;  // system calls
+  Duration spin_time;  // by which polls, yields and clock reads advanced the node's clock
+  std::string place;   // of a busy thread, in words; only now and then, because reading a stack is slow
+};
+
 struct StepResult {
   // The complete lines the node wrote, in order, without their newlines, exactly as written: validated by
   // the simulation, not here. All of them leave at `output_at`.
@@ -39,9 +46,11 @@ struct StepResult {
   LocalInstant reached;               // the node's own time at the end of the step, which may be after output_at
   std::string log;                    // what it wrote to stderr, raw
   std::string assertions;             // what it wrote to the file of an SDK (assertions.h), raw
+  std::vector<std::string> sanitizer_reports;  // the text of each, wherever the runtime wrote it
   std::vector<std::string> test_reports;    // with the death of a user's command: the JUnit XML files that it wrote
   std::vector<std::string> fault_requests;  // the arguments of each `gyre-fault` command that it ran
   bool ends_runner_start = false;           // the tests of a user's command begin in the next step
+  StepWork work;
   std::optional<NodeDeath> death;
   std::vector<NodeFinding> findings;
   // The run cannot go on deterministically (the step's wall limit was reached): why, as the facts of a finding.

@@ -88,14 +88,6 @@ std::string TailWithError(std::string_view log, size_t size) {
   return Concat(head.substr(0, head.rfind('\n')), "\n\t...", log.substr(std::min(log.find('\n', tail), log.size())));
 }
 
-std::string_view DataRaceIn(std::string_view log) {
-  const size_t begin = log.find("WARNING: DATA RACE\n");
-  if (begin == std::string_view::npos) return "";
-  log.remove_prefix(begin);
-  const size_t first = log.find("\n\n");
-  return log.substr(0, first == std::string_view::npos ? first : log.find("\n\n", first + 2));
-}
-
 bool EndsWithDefect(std::string_view log) {
   const std::string_view error = ErrorLineOf(log);
   return MentionsAssertion(ToAbsl(error)) || error.starts_with("panic: runtime error") ||

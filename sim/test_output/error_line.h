@@ -26,10 +26,6 @@ std::string AroundError(std::string_view log, size_t count);
 // many bytes from that line on.
 std::string TailWithError(std::string_view log, size_t size);
 
-// The first two paragraphs of the log's first report by Go's race detector, which are the two accesses.
-// Empty if there is no report.
-std::string_view DataRaceIn(std::string_view log);
-
 // Whether the error line is a failed assertion, or a runtime's equivalent of a segmentation fault.
 bool EndsWithDefect(std::string_view log);
 

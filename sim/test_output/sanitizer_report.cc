@@ -7,10 +7,15 @@
 // UndefinedBehaviorSanitizer may print only one line:
 //
 //   cache.c:12:9: runtime error: signed integer overflow: 2147483647 + 1 cannot be represented in type 'int'
+//
+// The option print_summary=0 omits the summary. Such a report ends with ThreadSanitizer's closing line, with the next
+// heading, or with its thread.
 #include "sim/test_output/sanitizer_report.h"
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_split.h"
@@ -30,6 +35,9 @@ using test_output::TextBefore;
 constexpr std::string_view kSummary = "SUMMARY: ";
 constexpr std::string_view kRuntimeError = ": runtime error: ";
 constexpr std::string_view kToolSuffix = "Sanitizer: ";
+constexpr std::string_view kGoHeading = "WARNING: DATA RACE";
+constexpr std::string_view kClosingLine = "==================";
+constexpr size_t kMaxReportBytes = 64 << 10;
 
 struct SourcePlace {
   std::string_view file;
@@ -79,25 +87,27 @@ std::vector<SourcePlace> PlacesOfStacks(test_output::Lines lines) {
   return places;
 }
 
-std::string TextOfLines(test_output::Lines lines) {
-  return {lines.front().data(), lines.back().data() + lines.back().size()};
+bool IsHeading(std::string_view line) {
+  return line == kGoHeading ||
+         (Contains(line, kToolSuffix) && ContainsAny(TextBefore(line, kToolSuffix), {"ERROR: ", "WARNING: "}));
 }
 
-// `lines` end with the summary.
-std::optional<SanitizerReport> ReadUpToSummary(test_output::Lines lines) {
-  const auto is_heading = [](std::string_view line) {
-    return ContainsAny(TextBefore(line, kToolSuffix), {"ERROR: ", "WARNING: "}) && Contains(line, kToolSuffix);
-  };
-  const std::vector<test_output::Lines> reports = test_output::Sections(lines, is_heading);
-  // A long report may have lost its heading.
-  if (!reports.empty()) lines = reports.back();
-  const std::string_view heading = reports.empty() ? lines.back() : lines.front();
+// Go's runtime, which shares a file with its race detector, prints "panic: runtime error: ".
+bool IsRuntimeError(std::string_view line) {
+  if (!Contains(line, kRuntimeError)) return false;
+  const std::string_view where = TextBefore(line, kRuntimeError);
+  return ParseSourcePlace(where).has_value() || where == "<unknown>" || where.ends_with(')');
+}
+
+SanitizerReport ReadWithStacks(std::string_view text) {
+  const std::vector<std::string_view> lines = test_output::SplitLines(text);
+  const std::string_view heading = lines.front();
   const std::string_view name = TextBefore(heading, kToolSuffix);
   std::string_view defect = TextAfter(heading, kToolSuffix);
   for (const std::string_view end : {" on ", " (", ": ", " /", " 0x"}) defect = TextBefore(defect, end);
   if (defect.starts_with("attempting ") || defect.starts_with("detected ")) defect = TextAfter(defect, " ");
   SanitizerReport report = {Concat(name.substr(name.rfind(' ') + 1), "Sanitizer"), test_output::MaskValues(defect), "",
-                            "", TextOfLines(lines)};
+                            "", std::string(text)};
   std::vector<SourcePlace> places = PlacesOfStacks(lines);
   if (places.empty()) return report;
   report.line = places[0].Text();
@@ -107,41 +117,59 @@ std::optional<SanitizerReport> ReadUpToSummary(test_output::Lines lines) {
   return report;
 }
 
-// Interpreters of other languages print "runtime error" too.
-std::optional<SanitizerReport> ReadRuntimeError(std::string_view line) {
-  const std::string_view where = TextBefore(line, kRuntimeError);
-  const std::optional<SourcePlace> place = ParseSourcePlace(where);
-  if (!place.has_value() || std::ranges::count(where, ':') != 2) return std::nullopt;
-  constexpr std::string_view kExtensions[] = {"C",  "c",   "c++", "cc",  "cpp", "cppm", "cu",  "cxx", "h",
-                                              "hh", "hpp", "hxx", "inc", "inl", "ipp",  "tcc", "tpp"};
-  if (std::ranges::count(kExtensions, place->file.substr(place->file.rfind('.') + 1)) == 0) return std::nullopt;
+SanitizerReport ReadRuntimeError(std::string_view line) {
+  const std::optional<SourcePlace> place = ParseSourcePlace(TextBefore(line, kRuntimeError));
   const std::string_view defect = TextBefore(TextAfter(line, kRuntimeError), ": ");
-  return SanitizerReport{"UndefinedBehaviorSanitizer", test_output::MaskValues(defect), place->Text(), "",
-                         std::string(line)};
+  return {"UndefinedBehaviorSanitizer", test_output::MaskValues(defect), place.has_value() ? place->Text() : "", "",
+          std::string(line)};
+}
+
+// The first two paragraphs are the two accesses.
+SanitizerReport ReadGoRace(std::string_view text) {
+  const size_t first = text.find("\n\n");
+  const size_t end = first == std::string_view::npos ? first : text.find("\n\n", first + 2);
+  return {"", "data race", "", "", std::string(text.substr(0, end))};
 }
 
 }  // namespace
 
-bool MayEndSanitizerReport(std::string_view bytes) {
-  return Contains(bytes, "runtime error: ") || (Contains(bytes, kSummary) && Contains(bytes, kToolSuffix));
+void SanitizerStream::Add(std::string_view bytes, std::vector<std::string>* reports) {
+  for (const char byte : bytes) {
+    if (byte == '\n') {
+      AddLine(WithoutColors(std::exchange(line_, "")), reports);
+    } else if (line_.size() < kMaxReportBytes) {
+      line_ += byte;
+    }
+  }
 }
 
-std::optional<SanitizerReport> SanitizerReportIn(std::string_view log, size_t new_bytes) {
-  const std::string plain = WithoutColors(log);
-  const size_t old_bytes = WithoutColors(log.substr(0, log.size() - std::min(new_bytes, log.size()))).size();
-  const std::vector<std::string_view> lines = test_output::SplitLines(plain);
-  for (size_t i = 0; i < lines.size(); ++i) {
-    const std::string_view line = lines[i];
-    if (line.data() + line.size() <= plain.data() + old_bytes) continue;
-    // The summary of a runtime error follows its line.
-    if (Contains(TextAfter(line, kSummary), kToolSuffix) && Contains(line, kSummary) &&
-        !Contains(line, ": undefined-behavior ")) {
-      return ReadUpToSummary({lines.data(), i + 1});
-    }
-    if (!Contains(line, kRuntimeError)) continue;
-    if (std::optional<SanitizerReport> report = ReadRuntimeError(line)) return report;
+void SanitizerStream::AddLine(std::string_view line, std::vector<std::string>* reports) {
+  if (IsRuntimeError(line)) {
+    reports->emplace_back(line);
+  } else if (IsHeading(line)) {
+    End(reports);
+    report_ = line;
+  } else if (!report_.empty()) {
+    if (report_.size() < kMaxReportBytes) report_ += Concat("\n", line);
+    if (line.starts_with(kSummary) || line == kClosingLine) End(reports);
   }
-  return std::nullopt;
+}
+
+void SanitizerStream::End(std::vector<std::string>* reports) {
+  line_.clear();
+  std::string report = std::exchange(report_, "");
+  // A runtime also warns about its own setup, such as the memory layout. Such a warning has no stack trace.
+  const bool is_error = Contains(TextBefore(report, "\n"), "ERROR: ");
+  if (is_error || IsGoRaceReport(report) || ContainsAny(report, {" #0 ", kSummary})) {
+    reports->push_back(std::move(report));
+  }
+}
+
+bool IsGoRaceReport(std::string_view text) { return text.starts_with(kGoHeading); }
+
+SanitizerReport ReadSanitizerReport(std::string_view text) {
+  if (IsGoRaceReport(text)) return ReadGoRace(text);
+  return IsRuntimeError(TextBefore(text, "\n")) ? ReadRuntimeError(text) : ReadWithStacks(text);
 }
 
 }  // namespace gyre

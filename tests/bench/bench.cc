@@ -159,6 +159,7 @@ void MeasureSimulator(Bench* bench) {
   SimulationConfig config;
   config.seed = 1;
   config.max_messages = kSimulatedMessages;
+  config.max_work = UINT64_MAX;
   std::vector<std::unique_ptr<Node>> nodes;
   for (int i = 0; i < 50; ++i) {
     config.nodes.push_back({Concat("n", i)});

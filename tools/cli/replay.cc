@@ -390,6 +390,7 @@ class Replay {
       Json json = ToJson(result);
       json.Set("status", static_cast<int>(status));
       AddToJson(verdict_, recorded, replayed_, failing, &json);
+      if (recorded.failure && !flags_.bisect) AddToJson(FixObligationOf(verdict_, *recorded.failure, result), &json);
       console_.PrintLines(Concat(json.Dump(), "\n"));
     }
     return status;
@@ -399,9 +400,9 @@ class Replay {
   std::string ReportSearch(const Recorded& recorded, const StoredRun& run) const {
     if (!recorded.failure.has_value()) return "";
     const std::optional<VariantSearch>& search = verdict_.search;
-    const bool is_shown = run.status == ExitStatus::kInvalid;
+    const bool is_shown = run.status == ExitStatus::kInvalid && verdict_.answer != ReplayAnswer::kNotExercised;
     const std::string other =
-        search && search->different && !is_shown && !overlay_ ? StoreVariant(search->different->config) : "";
+        search && search->problem() && !is_shown && !overlay_ ? StoreVariant(search->problem()->config) : "";
     // A commit that passes during a bisection comes before the bug.
     const bool may_be_fix = has_edits_ && !flags_.bisect;
     console_.Print(Concat(DescribeOtherFailure(*recorded.failure, run.record.result), missed_,

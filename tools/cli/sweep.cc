@@ -45,8 +45,9 @@ SweepEnd EndWithoutFaults(const RunConfig& config, const StoredRun& run, const S
   console.Print(AdviceFor(config, run, has_report));
   const SweepOutcome outcome = OutcomeOf(config, run);
   if (run.status == ExitStatus::kInvalid || run.status == ExitStatus::kUnknown) end.AddFailure(outcome);
-  SweepReport report(true);
+  SweepReport report(true, SweepReport::Scope::kSingleRuns);
   report.Add(outcome);
+  end.obligations = report.obligations();
   const absl::Status written = report.WriteForCi(options.report, config.workload, options.redact, console);
   if (!written.ok()) end.status = Worst(end.status, Refuse(written, console));
   if (is_bug && !has_report) {
@@ -118,6 +119,12 @@ SweepEnd TakeSteps(const ResolvedSweep& sweep, const Console& console) {
   if (options.shrink && end.status == ExitStatus::kInvalid && !end.first_invalid.empty())
     ShrinkFirstFailure(options, console, &end);
   console.Print(end.assumptions);
+  for (const auto& [file, failure] : known.others()) {
+    console.Print(EscapeForTerminal(Concat("New failure: ", file, " fails differently: ", NameOf(failure))) + ".\n" +
+                  Concat("That run: ", ProgramName(), " replay ", EscapeForTerminal(ShellWord(file)), "\n"));
+    end.status = Worst(end.status, ExitStatus::kInvalid);
+    end.has_new_bug = true;
+  }
   return end;
 }
 

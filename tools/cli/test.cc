@@ -60,7 +60,7 @@ ExitStatus RunAndPrint(const ResolvedTest& test, Seed first, const TestCommandOp
                        const Console& console) {
   ExitStatus status = ExitStatus::kValid;
   std::optional<RunSummary> shown;
-  SweepReport report(true);
+  SweepReport report(true, SweepReport::Scope::kSingleRuns);
   for (uint64_t i = 0; i < options.test_count && status != ExitStatus::kInterrupted; ++i) {
     const RunConfig config = test.At({first.number + i, first.is_varied});
     console.Print(FormatStart(config));

@@ -16,6 +16,7 @@
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
 #include "tools/run/run_mask.h"
+#include "tools/run/run_obligations.h"
 #include "tools/run/summary.h"
 #include "tools/search/cause/delivery_gap.h"
 
@@ -28,7 +29,9 @@ void AddCauseFromJournal(const RunConfig& config, const std::string& directory, 
   if (result->anomalies.empty() || !MayHaveDeliveryGap(result->anomalies[0])) return;
   Anomaly& anomaly = result->anomalies[0];
   // A finding already explains why no operation succeeded.
-  if (anomaly.kind == "no-success" && !result->simulation.findings.empty()) return;
+  const bool has_finding =
+      FirstProblemOf(*result).finding != nullptr || !std::ranges::all_of(result->simulation.findings, NeverAnswers);
+  if (anomaly.kind == "no-success" && has_finding) return;
   const absl::StatusOr<std::unique_ptr<Trace>> trace = ReadTrace(Concat(directory, "/", kJournalFile));
   if (!trace.ok()) return;
   const Cause cause = FindDeliveryGap(anomaly, config, result->simulation.history, **trace);
@@ -58,8 +61,7 @@ Json FindingsJson(const SimulationResult& simulation, const Wording& wording) {
 }
 
 // Several lines.
-std::string TextOfFirstProblem(const RunConfig& config, const RunResult& result) {
-  const FirstProblem first = FirstProblemOf(result);
+std::string TextOfProblem(const FirstProblem& first, const RunConfig& config, const RunResult& result) {
   if (first.anomaly != nullptr) {
     const Json& witness = first.anomaly->witness;
     const std::string headline = first.anomaly->kind == "command-failed" ? FailureField(witness, "headline") : "";
@@ -79,9 +81,28 @@ std::string TextOfFirstProblem(const RunConfig& config, const RunResult& result)
 }
 
 std::string LineOfFirstProblem(const RunConfig& config, const RunResult& result) {
-  const Anomaly* anomaly = FirstProblemOf(result).anomaly;
-  const std::string headline = anomaly == nullptr ? "" : HeadlineOf(*anomaly, config, result.simulation.history);
-  return headline.empty() ? Shortened(InOneLine(TextOfFirstProblem(config, result)), kLineColumns) : headline;
+  const FirstProblem first = FirstProblemOf(result);
+  const std::string headline = first.anomaly ? HeadlineOf(*first.anomaly, config, result.simulation.history) : "";
+  return headline.empty() ? Shortened(InOneLine(TextOfProblem(first, config, result)), kLineColumns) : headline;
+}
+
+// The first problem that concerns an obligation which is not met.
+std::string EvidenceAgainst(const Obligation& obligation, const RunConfig& config, const RunResult& result) {
+  const SimulationResult& simulation = result.simulation;
+  if (obligation.name == kFinished) return EndInWords(simulation.end_facts, WordingOf(config));
+  const bool is_violated = obligation.state == Obligation::State::kViolated;
+  for (const RunFinding& finding : simulation.findings) {
+    const bool fits = is_violated ? finding.invalidates : finding.casts_doubt;
+    if (fits && ObligationOf(finding) == obligation.name) return TextOfProblem({.finding = &finding}, config, result);
+  }
+  for (const Anomaly& anomaly : result.anomalies) {
+    if (ObligationOf(anomaly) == obligation.name) return TextOfProblem({.anomaly = &anomaly}, config, result);
+  }
+  if (simulation.reason != EndReason::kCompleted || simulation.skips_final) return "the run ended before this check";
+  const std::string& error = result.results.Field("workload").StringField("error");
+  if (obligation.name == "history" && !error.empty()) return error;
+  if (result.valid == Validity::kInvalid) return "the run had failed before this check";
+  return result.text.empty() ? "the recovery check did not reach every node" : result.text;
 }
 
 }  // namespace
@@ -109,6 +130,12 @@ void Describe(const RunConfig& config, const std::string& directory, RunResult* 
     result->leak = Concat(node.name, ": ", InWords(RunFinding{Instant(), node.name, "leak", node.leak}));
   }
   result->text = LineOfFirstProblem(config, *result);
+  for (Obligation& each : result->obligations) {
+    if (!each.evidence.empty()) continue;
+    each.evidence = Shortened(InOneLine(EvidenceAgainst(each, config, *result)), kLineColumns);
+    if (result->text.empty()) result->text = each.evidence;
+  }
+  result->results.Set("obligations", ToJson(result->obligations));
   for (const RunFinding& finding : result->simulation.findings) {
     const bool is_reply = IsMalformedReply(finding);
     if (!IsWarningOfPass(finding) || (result->valid != Validity::kValid && !is_reply)) continue;

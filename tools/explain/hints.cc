@@ -107,7 +107,7 @@ std::string HintOfLittleTested(const RunConfig& config, const SimulationResult& 
   }
   for (const OutcomesSeen& seen : CoverageOf(config, simulation).outcomes) {
     if (!seen.is_excused) continue;
-    return Concat("Hint: no ", EscapeForTerminal(seen.name), " succeeded under these faults. Run more seeds.\n");
+    return Concat("Hint: no ", EscapeForTerminal(seen.name), " succeeded during the load. Run more seeds.\n");
   }
   return "";
 }

@@ -163,8 +163,6 @@ std::string WhatNodesDid(const RunConfig& config, const std::vector<FindingGroup
 std::string WhatWentWrong(const RunConfig& config, const RunResult& result, bool colour) {
   constexpr std::string_view kFirst = "Look at this first:";
   const std::vector<FindingGroup> groups = GroupsOf(result);
-  // Clients of overloaded nodes see anomalies that are only delays.
-  if (result.simulation.reason == EndReason::kMessageStorm && groups.empty()) return "";
   if (result.anomalies.empty() || groups.empty() || !IsCause(*groups[0].first)) {
     return Concat(Anomalies(config, result, kFirst, colour), WhatNodesDid(config, groups, "Problems of nodes:"));
   }
@@ -194,14 +192,27 @@ std::string WarningsOfPass(const RunConfig& config, const RunResult& result, boo
   return out;
 }
 
-// Why the workload's checker could not judge what clients saw, where neither an anomaly nor the run's end says it.
+// Empty if an anomaly, a finding or the end of the run gives the reason.
 std::string WhyUnknown(const RunResult& result) {
-  const bool ended_early = !result.simulation.end_facts.is_null();
-  if (result.valid != Validity::kUnknown || !result.anomalies.empty() || ended_early) return "";
-  std::string text = result.results.Field("workload").StringField("error");
-  if (text.empty()) return "";
-  text[0] = absl::ascii_toupper(static_cast<unsigned char>(text[0]));
+  const FirstProblem first = FirstProblemOf(result);
+  if (result.valid != Validity::kUnknown || first.anomaly || first.finding || first.ended_early) return "";
+  std::string text = result.text;
+  if (!text.empty()) text[0] = absl::ascii_toupper(static_cast<unsigned char>(text[0]));
   return Concat("\n", EscapeForTerminal(text), ".\n");
+}
+
+// "violated: history; unchecked: nodes; met: finished, processes"
+std::string ObligationsText(const Obligations& obligations) {
+  using enum Obligation::State;
+  std::vector<std::string> groups;
+  for (const Obligation::State state : {kViolated, kUnchecked, kMet}) {
+    std::vector<std::string> names;
+    for (const Obligation& each : obligations) {
+      if (each.state == state) names.push_back(each.name);
+    }
+    if (!names.empty()) groups.push_back(Concat(ToString(state), ": ", absl::StrJoin(names, ", ")));
+  }
+  return absl::StrJoin(groups, "; ");
 }
 
 // What clients made nothing of, but for replies that did not fit, which are findings: from the checker's groups, the
@@ -416,7 +427,8 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
   }
   out += Concat(WhyUnknown(result), WhatWentWrong(config, result, colour), Exceptions(result), "\n");
   for (const auto& [label, text] :
-       {std::pair("operations", Operations(result, summary)), std::pair("clients", Clients(config, summary)),
+       {std::pair("obligations", ObligationsText(result.obligations)),
+        std::pair("operations", Operations(result, summary)), std::pair("clients", Clients(config, summary)),
         std::pair("errors", ErrorsText(summary.coverage.errors)), std::pair("checker", Checker(result)),
         std::pair("overlaps", OverlapsText(summary.coverage.trials)),
         std::pair("masked", ListInSummary(summary.coverage.trials.masked)),

@@ -31,6 +31,7 @@ std::vector<std::string> PossibleFaults(const RunConfig& config) {
 
 void SweepCoverage::Expect(const RunConfig& config) {
   Expect(PossibleFaults(config));
+  has_trials_ = config.has_trials;
   exercise_.Expect(config);
 }
 
@@ -41,6 +42,7 @@ Json SweepCoverage::ToJson() const {
     if (MustBeMet(known.assertion) && known.met.seeds == 0) unmet.emplace_back(NameOf(known.assertion));
   }
   json.Set("unmet_assertions", std::move(unmet));
+  json.Set("obligations", gyre::ToJson(ObligationsOfSweep()));
   labels_.AddTo(&json);
   return json;
 }
@@ -106,14 +108,23 @@ std::string SweepCoverage::Unseen() const {
   return absl::StrJoin(unseen, ", ");
 }
 
-std::vector<std::string> SweepCoverage::UnmetAssertions() const {
-  std::vector<std::string> unmet;
-  for (const auto& [name, known] : assertions_) {
-    if (MustBeMet(known.assertion) && known.met.seeds == 0 && !IsLabel(known.assertion)) {
-      unmet.push_back(EscapeForTerminal(NameOf(known.assertion)));
-    }
+Obligations SweepCoverage::ObligationsOfSweep() const {
+  Obligations list;
+  const auto add = [&](const char* name, const std::string& subject, const Seen& seen, const std::string& what) {
+    list.push_back({name, seen.seeds > 0 ? Obligation::State::kMet : Obligation::State::kUnchecked,
+                    Concat(seen.seeds > 0 ? Counted(seen.seeds, "seed") : "No seed", " ", what, "."), subject});
+  };
+  for (const auto& [key, known] : assertions_) {
+    const AssertionSeen& seen = known.assertion;
+    if (!MustBeMet(seen)) continue;
+    add(IsLabel(seen) ? "label" : "assertion", seen.message, known.met,
+        Concat(IsLabel(seen) ? "had the " : "satisfied the assertion ", NameOf(seen)));
   }
-  return unmet;
+  // A trial compares refusals too, and may never reach the state that an operation needs.
+  std::map<std::string, Seen> operations = has_trials_ ? std::map<std::string, Seen>() : operations_;
+  for (const std::string& f : exercise_.UntestedOperations()) operations.try_emplace(f);
+  for (const auto& [f, succeeded] : operations) add("success", f, succeeded, Concat("had a successful ", f));
+  return list;
 }
 
 std::string SweepCoverage::UselessCommands() const {
@@ -121,15 +132,6 @@ std::string SweepCoverage::UselessCommands() const {
   for (const auto& [name, known] : commands_) {
     if (known.succeeded.seeds == 0) useless.push_back(EscapeForTerminal(name) + (known.ran ? "" : " (never ran)"));
   }
-  return absl::StrJoin(useless, ", ");
-}
-
-std::string SweepCoverage::UselessOperations() const {
-  std::set<std::string> useless;
-  for (const auto& [f, succeeded] : operations_) {
-    if (succeeded.seeds == 0) useless.insert(EscapeForTerminal(f));
-  }
-  for (const std::string& f : exercise_.UntestedOperations()) useless.insert(EscapeForTerminal(f));
   return absl::StrJoin(useless, ", ");
 }
 

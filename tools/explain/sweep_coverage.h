@@ -14,6 +14,7 @@
 #include "tools/explain/sweep_exercise.h"
 #include "tools/explain/sweep_labels.h"
 #include "tools/run/config.h"
+#include "tools/run/obligation.h"
 
 namespace gyre {
 
@@ -40,12 +41,10 @@ class SweepCoverage {
   std::string Text() const;
   // The possible faults that no run had: "kill all, loss".
   std::string Unseen() const;
-  // The assertions that some run must meet and none did, each in a line.
-  std::vector<std::string> UnmetAssertions() const;
+  // The obligations that any one seed can meet: required labels, assertions, and a success of each operation.
+  Obligations ObligationsOfSweep() const;
   // Test commands that never succeeded: "client/first_fill.sh, client/finally_read.sh (never ran)".
   std::string UselessCommands() const;
-  // Operations that were invoked and never succeeded: "cancel, refund".
-  std::string UselessOperations() const;
   // A line for each pair, fault, assertion and command, those that the fewest seeds had first.
   std::string Table() const;
 
@@ -72,6 +71,7 @@ class SweepCoverage {
   std::map<std::string, SeenCommand> commands_;  // by name
   std::map<std::string, Seen> operations_;       // the seeds in which each succeeded
   std::optional<std::vector<std::string>> possible_;
+  bool has_trials_ = false;
   SweepExercise exercise_;
   SweepLabels labels_;
   uint64_t seeds_ = 0;

@@ -68,25 +68,11 @@ std::string SweepLabels::Text() const {
   return left_out == 0 ? text : Concat(text, "and ", left_out, " more; --exercised FILE has all\n");
 }
 
-std::string SweepLabels::Warning() const {
-  std::vector<std::string> missing;
-  for (const auto& [name, label] : labels_) {
-    if (label.seeds == 0) missing.push_back(Concat("\"", EscapeForTerminal(name), "\""));
-  }
-  if (missing.empty()) return "";
-  return Concat("No seed had the required label", missing.size() > 1 ? "s " : " ", absl::StrJoin(missing, ", "),
-                ", so that case was not tested.");
-}
-
 void SweepLabels::AddTo(Json* exercised) const {
   Json::Array labels;
   for (const auto& [name, label] : RarestFirst())
     labels.push_back(Json::ObjectOf({{"name", name}, {"seeds", label.seeds}, {"required", label.is_required}}));
   exercised->Set("labels", std::move(labels));
-  if (const std::string missing = Warning(); !missing.empty()) {
-    const Json other = exercised->Take("warning");
-    exercised->Set("warning", other.is_string() ? Concat(other.AsString(), " ", missing) : missing);
-  }
   Json::Object drawn;
   for (const auto& [option, values] : drawn_) drawn.emplace_back(option, Json::Object(values.begin(), values.end()));
   exercised->Set("drawn", std::move(drawn));

@@ -28,9 +28,7 @@ class SweepLabels {
 
   // A table with the share of seeds of each label, the rarest first. Empty without labels.
   std::string Text() const;
-  // A sentence on the required labels that no seed had, or "".
-  std::string Warning() const;
-  // Sets the fields "labels", "drawn" and "errors", and extends "warning".
+  // Sets the fields "labels", "drawn" and "errors".
   void AddTo(Json* exercised) const;
 
  private:

@@ -1,6 +1,7 @@
 #include "tools/explain/sweep_report.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -95,6 +96,15 @@ void SweepReport::Add(const SweepOutcome& outcome) {
     if (!outcome.assumes.empty()) ++assumed_;
     status_ = Worst(status_, outcome.status);
   }
+  for (Obligation each : failed && !is_new ? Obligations() : outcome.summary.obligations) {
+    each.evidence = Concat("Seed ", ToString(SeedOf(outcome)), ": ", each.evidence);
+    const auto known = std::ranges::find(of_seeds_, each.name, &Obligation::name);
+    if (known == of_seeds_.end()) {
+      of_seeds_.push_back(std::move(each));
+    } else if (VerdictOf({each}) > VerdictOf({*known})) {
+      *known = std::move(each);
+    }
+  }
   if (failed) {
     Group& group = (is_new ? groups_ : old_groups_)[GroupKeyOf(outcome)];
     // Seeds end in any order; the smallest one speaks for its group, so that the summary does not depend on it.
@@ -125,10 +135,36 @@ uint64_t SweepReport::GroupSize(const SweepOutcome& outcome) const {
   return found == groups_.end() ? 0 : found->second.count;
 }
 
+Obligations SweepReport::OfWhole() const {
+  if (scope_ == Scope::kSingleRuns) return {};
+  Obligations list = coverage_.ObligationsOfSweep();
+  if (count_ == 0) list.push_back({"seeds", Obligation::State::kUnchecked, "No seed finished."});
+  return list;
+}
+
+// A failure has ended its run early, and may have ended the sweep, so little else is worth saying then.
+Obligations SweepReport::Unchecked() const {
+  Obligations list = bugs() == 0 ? OfWhole() : Obligations();
+  std::erase_if(list, [](const Obligation& each) { return each.state == Obligation::State::kMet; });
+  return list;
+}
+
+Obligations SweepReport::obligations() const {
+  Obligations list = of_seeds_;
+  std::ranges::move(OfWhole(), std::back_inserter(list));
+  return list;
+}
+
 ExitStatus SweepReport::status() const {
-  const bool is_untested = changes_.SayNothing() || changes_.MayHideRegression() ||
-                           !coverage_.exercise().UntestedOperations().empty();
+  const bool is_untested = changes_.SayNothing() || changes_.MayHideRegression() || !Unchecked().empty();
   return is_untested ? Worst(status_, ExitStatus::kUnknown) : status_;
+}
+
+std::string SweepReport::UncheckedText() const {
+  std::string text;
+  for (const Obligation& each : Unchecked()) text += Concat("  ", EscapeForTerminal(each.evidence), "\n");
+  if (text.empty()) return text;
+  return Concat("\nUNKNOWN: these cases were not tested. Run more seeds, or correct the test.\n", text);
 }
 
 std::string SweepReport::Progress() const {
@@ -155,9 +191,6 @@ std::string SweepReport::CoverageText() const {
   if (const std::string unseen = coverage_.Unseen(); !is_brief && count_ > 0 && !unseen.empty()) {
     out += Concat("faults never injected: ", unseen, "\n");
   }
-  if (const std::vector<std::string> unmet = coverage_.UnmetAssertions(); !unmet.empty()) {
-    out += Concat("assertions never satisfied:\n  ", absl::StrJoin(unmet, "\n  "), "\n");
-  }
   if (const std::string reply = coverage_.exercise().WarningOfKind(kMalformedReply); !has_passed && !reply.empty()) {
     out += Concat("Warning: ", reply, "\n");
   }
@@ -165,15 +198,10 @@ std::string SweepReport::CoverageText() const {
   if (const std::string useless = coverage_.UselessCommands(); !useless.empty()) {
     out += Concat("commands that never succeeded: ", useless, "\n");
   }
-  if (const std::string useless = coverage_.UselessOperations(); !useless.empty()) {
-    out += Concat("operations that never succeeded: ", useless, "\n");
-  }
   out += coverage_.exercise().Text() + coverage_.labels().Text();
   if (!has_passed) return out;
   out += coverage_.exercise().PlanText();
-  std::vector<std::string> warnings = coverage_.exercise().Warnings();
-  if (std::string missing = coverage_.labels().Warning(); !missing.empty()) warnings.push_back(std::move(missing));
-  for (const std::string& warning : warnings) out += Concat("\nWarning: ", warning, "\n");
+  for (const std::string& warning : coverage_.exercise().Warnings()) out += Concat("\nWarning: ", warning, "\n");
   return out;
 }
 
@@ -201,7 +229,7 @@ std::string SweepReport::Summary() const {
                             ToString(group.first_seed), With(group.drawn), TextAfter(name, group.text), group.replay);
     }
   }
-  return out + changes_.Summary();
+  return out + changes_.Summary() + (count_ == 0 ? "" : UncheckedText());
 }
 
 std::string SweepReport::AssumptionsText(const RunConfig* test) const {
@@ -227,6 +255,10 @@ std::string SweepReport::GithubAnnotations(const std::string& workload) const {
     out += Concat(group.status == ExitStatus::kUnknown ? "::warning" : "::error", " title=", WorkflowData(title, true),
                   "::", WorkflowData(text, false), "\n");
   }
+  for (const Obligation& each : Unchecked()) {
+    out += Concat("::warning title=", WorkflowData(Concat("gyre ", workload, ": unchecked ", each.name), true),
+                  "::", WorkflowData(each.evidence, false), "\n");
+  }
   return out;
 }
 
@@ -251,6 +283,11 @@ std::string SweepReport::JUnit(const std::string& workload, bool is_redacted) co
     all.push_back({Concat("seed ", ToString(each.seed)), result,
                    Concat(each.is_new ? "" : "fails as before: ", each.text), each.group, each.command,
                    each.wall_seconds});
+  }
+  for (const Obligation& each : Unchecked()) {
+    // A program may have put its data into the message of an assertion.
+    const std::string name = Concat(each.name, " ", is_redacted ? ShortChecksumOf(each.subject) : each.subject);
+    all.push_back({name, kFailed, is_redacted ? "No seed had it." : each.evidence, "unchecked"});
   }
   return JUnitXml(workload, all);
 }

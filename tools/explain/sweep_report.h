@@ -22,8 +22,10 @@ namespace gyre {
 
 class SweepReport {
  public:
+  // One seed need not have each required label, so single runs lack the obligations of a sweep as a whole.
+  enum class Scope : uint8_t { kSweep, kSingleRuns };
   // `keep_all` for JUnit, which names every seed.
-  explicit SweepReport(bool keep_all) : keep_all_(keep_all) {}
+  explicit SweepReport(bool keep_all, Scope scope = Scope::kSweep) : keep_all_(keep_all), scope_(scope) {}
 
   void Add(const SweepOutcome& outcome);
   void SetUncompared(std::vector<std::string> services) { changes_.SetUncompared(std::move(services)); }
@@ -39,8 +41,12 @@ class SweepReport {
   uint64_t bugs() const { return definite_failures() - assumed_; }
   // New failures so far of the group that `outcome` is of.
   uint64_t GroupSize(const SweepOutcome& outcome) const;
-  // The worst of the new failures; kValid at first.
+  // The worst state of each obligation of a run, and then the obligations of the sweep as a whole.
+  Obligations obligations() const;
+  // The worst of the new failures, or of those obligations of the whole.
   ExitStatus status() const;
+  // A line for each of those obligations that is unchecked.
+  std::string UncheckedText() const;
 
   // "3 failures in 2 groups; 41 orders of messages (2 new in the last 100 seeds), faults: loss"
   std::string Progress() const;
@@ -85,8 +91,12 @@ class SweepReport {
   };
 
   std::string CoverageText() const;
+  Obligations OfWhole() const;
+  Obligations Unchecked() const;
 
   const bool keep_all_;
+  const Scope scope_;
+  Obligations of_seeds_;
   uint64_t count_ = 0;
   uint64_t failures_ = 0;
   uint64_t unknown_ = 0;  // among those

@@ -98,8 +98,8 @@ std::string DescribeMissedPauses(const MissedPauses& missed) {
 
 std::string DescribeOtherFailure(const SavedFailure& saved, const RunSummary& run) {
   if (run.valid != Validity::kInvalid || GateOf(saved).IsIn(run)) return "";
-  return Concat("This is a different failure: ", EscapeForTerminal(NameOf(run.failure)), ". The saved one is ",
-                NameOf(saved), ".\n");
+  return Concat("This is a different failure: ", EscapeForTerminal(NameOf(run.failure)),
+                ". The saved one: ", NameOf(saved), ".\n");
 }
 
 std::string DescribeCalibration(const SavedFailure& saved) {
@@ -138,6 +138,10 @@ std::string DescribeVerdict(const ReplayVerdict& verdict, const SavedFailure& sa
   if (!verdict.search.has_value()) return "";
   std::string text = Concat(DescribeSearch(*verdict.search, saved), "\n");
   if (!store.empty()) text += Concat("That run: ", ProgramName(), " explain ", ShellWord(store), "\n");
+  if (verdict.search->is_new && !verdict.search->same) {
+    text += Concat(verdict.search->is_gone() ? "The saved failure is gone." : "The saved failure may only be hidden.",
+                   "\nNo seed file has the new failure. Fix it, or make it a known failure with `gyre save`.\n");
+  }
   const bool has_reason = verdict.answer == ReplayAnswer::kNotExercised && !verdict.search->not_exercised.empty();
   if (verdict.answer == ReplayAnswer::kPasses || has_reason) text += EvidenceOf(*verdict.search, config, may_be_fix);
   return text;
@@ -158,6 +162,28 @@ void AddToJson(const ReplayVerdict& verdict, const Recorded& recorded, const Run
   constexpr const char* kAnswers[] = {"still-fails", "fails-differently", "not-exercised", "passes"};
   json->Set("answer", recorded.failure.has_value() ? Json(kAnswers[static_cast<size_t>(verdict.answer)]) : Json());
   json->Set("variants", verdict.search ? SearchToJson(*verdict.search, *recorded.failure, config, store) : Json());
+}
+
+Obligation FixObligationOf(const ReplayVerdict& verdict, const SavedFailure& saved, const RunSummary& shown) {
+  const std::optional<VariantSearch>& search = verdict.search;
+  Obligation fix = {"fix", StateOfFix(verdict.answer)};
+  if (verdict.answer == ReplayAnswer::kNotExercised) {
+    fix.evidence = search && !search->not_exercised.empty()
+                       ? Concat("The fix is unchecked, because ", search->not_exercised, ".")
+                       : Concat("The saved run is unknown (", NameOf(shown.failure), ").");
+  } else if (search && (search->same || search->different || shown.valid == Validity::kValid)) {
+    fix.evidence = DescribeSearch(*search, saved);
+  } else {
+    fix.evidence = shown.valid == Validity::kValid ? "The saved run passes."
+                                                   : Concat("The saved run fails: ", NameOf(shown.failure), ".");
+  }
+  return fix;
+}
+
+void AddToJson(const Obligation& fix, Json* json) {
+  Obligations all = ObligationsFromJson(json->Field("obligations")).value_or(Obligations());
+  all.push_back(fix);
+  json->Set("obligations", ToJson(all));
 }
 
 }  // namespace gyre

@@ -28,4 +28,9 @@ std::string DescribeCalibration(const SavedFailure& saved);
 void AddToJson(const ReplayVerdict& verdict, const Recorded& recorded, const RunConfig& config,
                const std::string& store, Json* json);
 
+// The obligation that the fix holds. `shown` is the result of ReplayVerdict::Applied.
+Obligation FixObligationOf(const ReplayVerdict& verdict, const SavedFailure& saved, const RunSummary& shown);
+// Appends to "obligations".
+void AddToJson(const Obligation& fix, Json* json);
+
 }  // namespace gyre

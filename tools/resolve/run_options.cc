@@ -37,6 +37,7 @@
 #include "tools/resolve/user_command.h"
 #include "tools/resolve/workload_options.h"
 #include "tools/run/containers.h"
+#include "tools/run/expected_exits.h"
 #include "tools/run/fault_file.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
@@ -438,6 +439,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   RemoveIdleStandardFaults(named_faults, &run);
   SetDefaultsFor(run, words->given, &run);
   if (absl::Status status = CheckRun(run); !status.ok()) return status;
+  if (absl::Status status = CheckExpectedExits(run); !status.ok()) return status;
   if (absl::Status status = CheckFaultTargets(run); !status.ok()) return status;
   if (!has_containers) programs = FindPrograms(&run, &words->notes);
   if (programs.ok()) FindProject(&run);

@@ -14,10 +14,12 @@
 #include "checkers/stats.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/clients/recovery.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/first_problem.h"
 #include "tools/run/properties.h"
 #include "tools/run/run.h"
+#include "tools/run/run_obligations.h"
 #include "tools/run/workload_program.h"
 #include "workloads/program_check.h"
 #include "workloads/registry.h"
@@ -46,36 +48,41 @@ std::set<std::string_view> OperationsWithoutExcuse(const History& history) {
   return names;
 }
 
-bool IsBlockedByFaults(const SimulationResult& simulation, const std::string& f) {
+bool IsBlocked(const SimulationResult& simulation, const std::string& f) {
   const std::vector<Op>& ops = simulation.history.ops();
   const auto is_final = [&](const Op& op) { return op.final && op.f.text() == f; };
-  return simulation.answered_kinds.contains(f) && std::ranges::count(ops, kNemesis, &Op::process) > 0 &&
+  const auto is_success = [&](const Op& op) { return op.type == OpType::kOk && op.f.text() == f; };
+  const bool has_faults = std::ranges::count(ops, kNemesis, &Op::process) > 0;
+  return ((has_faults && simulation.answered_kinds.contains(f)) || std::ranges::any_of(ops, is_success)) &&
          std::ranges::none_of(ops, is_final);
 }
 
-// Under faults, a kind of operation may never succeed in a correct system. That raises no doubt if the system answered
-// such an operation, at the latest in the recovery check. A user's operation may also be rare, or may usually fail, so
-// it takes many attempts to raise a doubt. A sweep reports the operations that no seed got to succeed.
+// A kind of operation may never succeed during the load of a correct system. That raises no doubt if it succeeds in the
+// recovery check. After faults, an answer is enough. A user's operation may also be rare, or may usually fail, so it
+// takes many attempts to raise a doubt. A sweep reports the operations that succeeded in the load of no seed.
 Verdict StatsOf(const RunConfig& config, const SimulationResult& simulation, const History& history,
                 const CheckOptions& options, bool has_failed) {
-  constexpr int64_t kManyAttempts = 50;
   Verdict stats = CheckStats(history, options);
-  if (stats.valid != Validity::kUnknown || *stats.details.Find("ok-count") == Json(0)) return stats;
+  const bool must_succeed = options.parity != Parity::kOurs || options.availability_asked;
+  if (stats.anomalies.empty() || must_succeed || stats.details.IntField("ok-count") == 0) return stats;
   const bool has_program = HasNode(config, &NodeTraits::defines_operations);
   const std::set<std::string_view> strict =
       has_failed ? std::set<std::string_view>() : OperationsWithoutExcuse(history);
   std::erase_if(stats.anomalies, [&](const Anomaly& each) {
-    const std::string& f = each.witness.Find("f")->AsString();
+    const std::string& f = each.witness.StringField("f");
+    // A fix often refuses the only write of a saved failure.
+    if (config.script.has_value() ? IsBlocked(simulation, f) : IsExcused(simulation, f)) return true;
+    if (stats.valid == Validity::kInvalid) return false;
     // A trial compares refusals too, and may never reach the state that an operation needs.
     const auto is_refused = [&](const Op& op) { return op.type == OpType::kFail && op.f.text() == f; };
     if (config.has_trials && std::ranges::any_of(history.ops(), is_refused)) return true;
-    if (has_program && each.witness.Find("count")->AsInt() < kManyAttempts && !strict.contains(f)) return true;
+    const auto is_attempt = [&](const Op& op) { return op.type == OpType::kInvoke && op.f.text() == f; };
     const auto is_saved = [&](const Op& op) { return !op.recovery && op.f.text() == f; };
-    if (std::ranges::none_of(history.ops(), is_saved)) return true;
-    // A fix often refuses the only write of a saved failure.
-    return config.script.has_value() ? IsBlockedByFaults(simulation, f) : IsExcusedByFaults(simulation, f);
+    const bool is_rare =
+        std::cmp_less(std::ranges::count_if(simulation.history.ops(), is_attempt), kAttemptsOfUnluckyOperation);
+    return (has_program && is_rare && !strict.contains(f)) || std::ranges::none_of(history.ops(), is_saved);
   });
-  stats.valid = stats.anomalies.empty() ? Validity::kValid : Validity::kUnknown;
+  if (stats.anomalies.empty()) stats.valid = Validity::kValid;
   stats.details.Set("valid?", ToJson(stats.valid));
   return stats;
 }
@@ -85,6 +92,19 @@ Verdict JudgeWithProgram(const RunConfig& config, const History& history) {
   absl::StatusOr<Verdict> verdict = program.ok() ? CheckWithProgram(**program, history, CheckOptionsOf(config))
                                                  : absl::StatusOr<Verdict>(program.status());
   return verdict.ok() ? *std::move(verdict) : NotCheckable(ToStd(verdict.status().message()));
+}
+
+bool IsCutShort(const SimulationResult& simulation) {
+  return simulation.reason != EndReason::kCompleted && simulation.reason != EndReason::kSetupFailed;
+}
+
+bool IsCertain(const Anomaly& anomaly) { return IsCertainAnomaly(anomaly.kind); }
+
+// The operations that a checker misses in a part of a history might have come later.
+void AllowForEarlyEnd(Verdict* verdict) {
+  std::erase_if(verdict->anomalies, std::not_fn(IsCertain));
+  if (verdict->anomalies.empty()) verdict->valid = Validity::kUnknown;
+  verdict->details.Set("valid?", ToJson(verdict->valid));
 }
 
 // The verdict of all checkers, in Maelstrom's map. The anomalies of the workload's checker come first.
@@ -104,8 +124,12 @@ Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation, Ve
   std::vector<Anomaly> anomalies = workload.anomalies;
   workload.anomalies.clear();
   Verdict stats = StatsOf(config, simulation, history, options, workload.valid == Validity::kInvalid);
+  Verdict availability = CheckAvailability(history, goal, options.parity);
+  for (Verdict* counted : {&stats, &availability}) {
+    if (IsCutShort(simulation) && counted->valid != Validity::kValid) AllowForEarlyEnd(counted);
+  }
   Verdict all = Compose({{"stats", std::move(stats)},
-                         {"availability", CheckAvailability(history, goal, options.parity)},
+                         {"availability", std::move(availability)},
                          {"exceptions", CheckExceptions(simulation.history)},
                          {"net", CheckNet(history, traffic)},
                          {"workload", std::move(workload)}});
@@ -113,38 +137,6 @@ Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation, Ve
   all.anomalies = std::move(anomalies);
   all.doubt = std::move(doubt);
   return all;
-}
-
-// The verdict from the end of the run and from the findings, regardless of the history.
-Validity ValidityOf(const SimulationResult& simulation) {
-  Validity valid = Validity::kValid;
-  switch (simulation.reason) {
-    case EndReason::kCompleted:
-      break;
-    case EndReason::kSetupFailed:
-      valid = Validity::kInvalid;
-      break;
-    case EndReason::kMessageLimit:
-    case EndReason::kMessageStorm:
-    case EndReason::kLivelock:
-    case EndReason::kStuck:
-    case EndReason::kInterrupted:
-      valid = Validity::kUnknown;
-      break;
-  }
-  for (const RunFinding& finding : simulation.findings) {
-    if (finding.invalidates) valid = Validity::kInvalid;
-  }
-  return valid;
-}
-
-bool IsCertain(const Anomaly& anomaly) { return IsCertainAnomaly(anomaly.kind); }
-
-void KeepCertainAnomalies(Verdict* verdict) {
-  std::erase_if(verdict->anomalies, std::not_fn(IsCertain));
-  if (!verdict->anomalies.empty() || verdict->valid != Validity::kInvalid) return;
-  verdict->valid = Validity::kUnknown;
-  verdict->details.Set("valid?", ToJson(verdict->valid));
 }
 
 Json AssertionsOf(const SimulationResult& simulation) {
@@ -158,12 +150,15 @@ Json AssertionsOf(const SimulationResult& simulation) {
 
 }  // namespace
 
-bool IsExcusedByFaults(const SimulationResult& simulation, const std::string& f) {
-  // Reads of a system that never changed test nothing.
-  const auto is_change = [](const Op& op) {
-    return op.type == OpType::kOk && !op.final && !op.recovery && op.f.text() != "read";
+bool IsExcused(const SimulationResult& simulation, const std::string& f) {
+  const std::vector<Op>& ops = simulation.history.ops();
+  // Reads of a system that never changed test nothing. A checker that waits for convergence ignores later changes.
+  const bool needs_load = simulation.converges && std::ranges::any_of(ops, &Op::final);
+  const auto is_change = [&](const Op& op) {
+    return op.type == OpType::kOk && !op.final && !(op.recovery && needs_load) && op.f.text() != "read";
   };
-  return IsBlockedByFaults(simulation, f) && std::ranges::any_of(simulation.history.ops(), is_change);
+  const auto is_of_load = [](const Op& op) { return op.type == OpType::kOk && !op.final && !op.recovery; };
+  return IsBlocked(simulation, f) && std::ranges::any_of(ops, is_change) && std::ranges::any_of(ops, is_of_load);
 }
 
 CheckOptions CheckOptionsOf(const RunConfig& config) {
@@ -201,37 +196,42 @@ void CheckResult(const RunConfig& config, RunResult* result) {
 
 void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
   const SimulationResult& simulation = result->simulation;
-  if (simulation.skips_final) KeepCertainAnomalies(&workload);
+  // The shrinker has stopped such a candidate, and must not take it for a smaller failure.
+  if (simulation.events >= config.candidate.max_events) workload.anomalies.clear();
+  if (simulation.skips_final || IsCutShort(simulation)) AllowForEarlyEnd(&workload);
+  const int64_t answers = workload.answers;
   Verdict verdict = JudgeRun(config, simulation, std::move(workload));
   if (result->properties.has_value()) AddProperties(*result->properties, &verdict);
-  const Validity of_nodes = ValidityOf(simulation);
-  // A run that ended early has a partial history: the operations that checkers miss might have come later.
-  if (of_nodes == Validity::kUnknown) {
-    verdict.valid = Validity::kUnknown;
-    std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "availability"; });
-  }
+  Json& results = result->results = std::move(verdict.details);
+  result->obligations = ObligationsOf(config, *result, answers);
+  const bool has_failed = VerdictOf(result->obligations) == Validity::kInvalid;
   // A finding, or the checker of test commands, explains better why no operation succeeded.
-  if (verdict.valid == Validity::kUnknown && (of_nodes == Validity::kInvalid || config.workload == kCommandsWorkload)) {
+  const bool has_cause = has_failed && std::ranges::none_of(simulation.findings, NeverAnswers);
+  if (verdict.valid == Validity::kUnknown && (has_cause || config.workload == kCommandsWorkload)) {
     std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "no-success"; });
   }
-  result->valid = Merge(verdict.valid, of_nodes);
-  for (const RunFinding& finding : simulation.findings) {
-    if (finding.casts_doubt) result->valid = Merge(result->valid, Validity::kUnknown);
-  }
+  // The end of the run, or its failure, matters more. The obligation keeps the reason.
+  if (has_failed || IsCutShort(simulation))
+    std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == kEventsNotChecked; });
+  // A failure often explains a refusal too, and so does a checker's doubt, such as interference between keys.
+  std::erase_if(result->simulation.findings, [&](const RunFinding& each) {
+    return (has_failed || verdict.doubt.has_value()) && each.kind == kNoRecovery && each.casts_doubt;
+  });
   // The test may have failed only because gyre's Docker engine lacks something, or because its filter matches nothing.
-  const bool has_failed = result->valid == Validity::kInvalid;
   for (RunFinding& finding : result->simulation.findings) {
     if (!has_failed || (finding.kind != kDockerRefusal && finding.kind != kNoTests)) continue;
     finding.casts_doubt = true;
-    result->valid = Validity::kUnknown;
+    WithdrawViolations("", &result->obligations);
     verdict.anomalies.clear();
   }
+  result->valid = VerdictOf(result->obligations);
   result->anomalies = std::move(verdict.anomalies);
   result->doubt = std::move(verdict.doubt);
-  Json& results = result->results = std::move(verdict.details);
+  results.Set("obligations", Json::Array());
   results.Set("anomalies", Json::Array());
   results.Set("findings", Json::Array());
   if (!simulation.end_facts.is_null()) results.Set("end", simulation.end_facts);
+  if (simulation.skips_final) results.Set("skips_final", true);
   if (!simulation.coverage.assertions.empty()) results.Set("assertions", AssertionsOf(simulation));
   if (simulation.coverage.errors.count > 0) results.Set("errors_without_faults", ToJson(simulation.coverage.errors));
   if (!result->extra_members.is_null()) results.Set("extra-members", result->extra_members);

@@ -258,6 +258,15 @@ struct RunConfig {
                                                                    .help = "Limit for recovery; 0: no check",
                                                                    .page = HelpPage::kFaults,
                                                                    .role = OptionRole::kCheck});
+  std::vector<std::string> expected_exits = Option(&expected_exits, {},
+                                                   {.name = "expected-exit",
+                                                    .takes = "NAMES=STATUS",
+                                                    .help = "A deliberate exit or signal of a service that restarts "
+                                                            "(repeatable)",
+                                                    .page = HelpPage::kLimits,
+                                                    .form = ListForm::kRepeated,
+                                                    .is_safe = true,
+                                                    .role = OptionRole::kCheck});
   bool fails_fast = Option(&fails_fast, false, {.name = "fail-fast",
                                                 .help = "End the run soon after its first failure",
                                                 .page = HelpPage::kSweeps});

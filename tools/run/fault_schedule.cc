@@ -197,8 +197,7 @@ std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config) {
   for (const NodeConfig& node : config.nodes) {
     if (IsTested(config, node) || (node.traits.defines_operations && config.keeps_clients))
       episodes.dependents.push_back(node.name);
-    if (node.container ? node.container->restart.when != Restart::When::kNever : node.service && node.service->restarts)
-      episodes.supervised.push_back(node.name);
+    if (RestartsAfterExit(node)) episodes.supervised.push_back(node.name);
     if (!node.container.has_value()) continue;
     for (const Dependency& dependency : node.container->after) episodes.links.emplace_back(node.name, dependency.node);
   }

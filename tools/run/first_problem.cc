@@ -134,6 +134,9 @@ const RunFinding* FindingBeforeAnomalies(const RunResult& result) {
   const std::vector<RunFinding>& findings = result.simulation.findings;
   const auto finding = std::ranges::find_if(findings, &RunFinding::invalidates);
   if (finding == findings.end() || result.simulation.reason != EndReason::kCompleted) return nullptr;
+  // The report of an operation that never succeeded has the likely mistakes of a new node.
+  const bool lacks_cause = NeverAnswers(*finding) && finding->facts.Find("cause") == nullptr;
+  if (lacks_cause && !result.anomalies.empty()) return nullptr;
   const auto is_later = [&](const Anomaly& each) {
     return EndOfAnomaly(each, result.simulation.history).value_or(Instant::Max()) > finding->time;
   };
@@ -144,8 +147,7 @@ const RunFinding* FindingBeforeAnomalies(const RunResult& result) {
 
 FirstProblem FirstProblemOf(const RunResult& result) {
   if (const RunFinding* finding = FindingBeforeAnomalies(result)) return {.finding = finding};
-  const bool storm = result.simulation.reason == EndReason::kMessageStorm;  // which explains whatever clients saw
-  if (!result.anomalies.empty() && !storm) return {.anomaly = result.anomalies.data()};
+  if (!result.anomalies.empty()) return {.anomaly = result.anomalies.data()};
   if (result.simulation.reason != EndReason::kCompleted) return {.ended_early = true};
   for (const RunFinding& finding : result.simulation.findings) {
     if (finding.casts_doubt) return {.finding = &finding};
@@ -214,8 +216,11 @@ std::string_view StepNameOf(const Op& op) {
 }
 
 bool IsCertainAnomaly(std::string_view kind) {
-  constexpr std::string_view kCertain[] = {"command-failed",       "duplicated",      "incompatible-order",
-                                           "inconsistent-offsets", "nonlinearizable", "two-holders"};
+  constexpr std::string_view kCertain[] = {
+      "causal-cycle",   "command-failed",     "concurrent-error",     "duplicate-elements", "duplicated",
+      "future-read",    "incompatible-order", "inconsistent-offsets", "internal",           "lost-update",
+      "negative-value", "never-sent",         "no-serial-order",      "nonlinearizable",    "two-holders",
+      "unexpected",     "unexpected-result",  "unwritten-read",       "wrong-echo",         "wrong-total"};
   const bool is_of_adya = kind.starts_with('G');  // G0, G1c, G-single and so on
   return is_of_adya || std::ranges::count(kCertain, kind) > 0;
 }

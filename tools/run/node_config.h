@@ -107,4 +107,10 @@ std::vector<std::string> ServerNames(const NodeList& nodes);
 absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, NodeList* value);
 Json ShowOption(const OptionSpec& spec, const NodeList& value);
 
+// By --supervise, or by the restart policy of its container.
+inline bool RestartsAfterExit(const NodeConfig& node) {
+  return node.container ? node.container->restart.when != Restart::When::kNever
+                        : node.service && node.service->restarts;
+}
+
 }  // namespace gyre

@@ -24,10 +24,18 @@ Validity VerdictOf(const Obligations& obligations) {
   return has(kUnchecked) || obligations.empty() ? Validity::kUnknown : Validity::kValid;
 }
 
+void WithdrawViolations(const std::string& evidence, Obligations* obligations) {
+  for (Obligation& each : *obligations) {
+    if (each.state == Obligation::State::kViolated) each = {each.name, Obligation::State::kUnchecked, evidence};
+  }
+}
+
 Obligation::State StateOf(Validity validity) {
   using enum Obligation::State;
   return validity == Validity::kValid ? kMet : validity == Validity::kInvalid ? kViolated : kUnchecked;
 }
+
+std::string_view ToString(Obligation::State state) { return NamesOfValues(state)[static_cast<size_t>(state)]; }
 
 Json ToJson(const Obligations& obligations) { return EncodeFields(obligations); }
 

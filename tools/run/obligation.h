@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checkers/verdict.h"
@@ -25,7 +26,10 @@ using Obligations = std::vector<Obligation>;
 
 // Invalid if an obligation is violated. Otherwise unknown if one is unchecked, or if there is none.
 Validity VerdictOf(const Obligations& obligations);
+// For a failure that may not be the program's: the violated obligations become unchecked, with that evidence.
+void WithdrawViolations(const std::string& evidence, Obligations* obligations);
 Obligation::State StateOf(Validity validity);
+std::string_view ToString(Obligation::State state);
 
 // [{"name", "state": "met", "violated" or "unchecked", "evidence", "subject"}]
 Json ToJson(const Obligations& obligations);

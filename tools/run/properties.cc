@@ -105,7 +105,8 @@ void AddWitness(const EventList& events, std::set<size_t> named, const History& 
 }
 
 // Empty if the program got an event of a kind that a working system has, or wants no such kind.
-std::string WhyNothingWasChecked(const EventList& events, EventKinds kinds) {
+std::string WhyNothingWasChecked(const EventList& events, const EventScope& scope) {
+  const EventKinds& kinds = scope.kinds;
   const auto is_traffic = [](const RunEvent* each) {
     return each->kind < RunEvent::Kind::kDrop && !each->shape.empty();
   };
@@ -116,7 +117,8 @@ std::string WhyNothingWasChecked(const EventList& events, EventKinds kinds) {
   if (names.empty() || std::ranges::any_of(events, is_traffic)) return "";
   const char* const advice =
       Has(kinds, RunEvent::Kind::kRequest)
-          ? ". gyre decodes only plain HTTP, gRPC, MySQL, PostgreSQL and Redis between nodes"
+          ? (scope.services.empty() ? ". gyre sees only requests between nodes"
+                                    : ". In event_services, list the services that receive the requests")
       : Has(kinds, RunEvent::Kind::kLog)
           ? ""
           : ". Only nodes that speak JSON lines send messages; for sockets, use the kind request";
@@ -128,11 +130,21 @@ Verdict VerdictOfProperties(Validity valid, size_t events, const std::string& do
   Verdict verdict;
   verdict.valid = valid;
   verdict.details = Json::ObjectOf({{"valid?", ToJson(valid)}, {"events", uint64_t{events}}});
-  if (!doubt.empty()) verdict.anomalies.push_back({"events-not-checked", Json::ObjectOf({{"reason", doubt}})});
+  if (!doubt.empty()) verdict.anomalies.push_back({kEventsNotChecked, Json::ObjectOf({{"reason", doubt}})});
   return verdict;
 }
 
-absl::StatusOr<Verdict> CheckWithOne(WorkloadProgram& program, const EventList& events, const History& history) {
+// A check could blame the end of such a run for missing events.
+Verdict VerdictOfEarlyEnd() {
+  return VerdictOfProperties(Validity::kUnknown, 0, "the run ended early, so check_events did not run");
+}
+
+absl::StatusOr<Verdict> CheckWithOne(WorkloadProgram& program, const EventScope& scope, const EventRecorder& recorder,
+                                     const std::vector<RunEvent>& all, const History& history) {
+  EventList events;
+  for (const RunEvent& event : all) {
+    if (recorder.IsIn(scope, event)) events.push_back(&event);
+  }
   std::string text = "[";
   for (size_t i = 0; i < events.size(); ++i) {
     if (i > 0) text += ',';
@@ -141,7 +153,8 @@ absl::StatusOr<Verdict> CheckWithOne(WorkloadProgram& program, const EventList& 
   const absl::StatusOr<Json> violation = program.CheckEvents(text += ']');
   if (!violation.ok()) return violation.status();
   if (violation->is_null()) {
-    const std::string doubt = WhyNothingWasChecked(events, *EventKindsOf(program.description()));
+    std::string doubt = recorder.WhyIncomplete(scope);
+    if (doubt.empty()) doubt = WhyNothingWasChecked(events, scope);
     return VerdictOfProperties(doubt.empty() ? Validity::kValid : Validity::kUnknown, events.size(), doubt);
   }
   absl::StatusOr<Anomaly> anomaly = AnomalyOfViolation(*violation, "events", events.size());
@@ -171,7 +184,7 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartPropertiesProgram(const Ru
   }
   if (!started.ok()) return EscapedMistake(started.status());
   const WorkloadDescription& description = (*started)->description();
-  absl::Status status = EventKindsOf(description).status();
+  absl::Status status = EventScopeOf(description).status();
   if (status.ok() && !description.checks_events) {
     status = absl::InvalidArgumentError("The properties program has no check_events method.");
   } else if (description.checks_history()) {
@@ -194,12 +207,14 @@ void AddProperties(const Verdict& properties, Verdict* verdict) {
 
 PropertyRun::PropertyRun(const RunConfig* config, WorkloadProgram* workload, WorkloadProgram* properties)
     : config_(*config), properties_(properties) {
+  std::vector<EventScope> scopes;
   for (WorkloadProgram* program : {properties, workload}) {
     if (program == nullptr) continue;
     programs_.push_back(program);
-    kinds_ |= EventKindsOf(program->description()).value_or(EventKinds());
+    if (program->description().checks_events)
+      scopes.push_back(EventScopeOf(program->description()).value_or(EventScope()));
   }
-  if (checks_events()) recorder_.emplace(config, kinds_);
+  if (!scopes.empty()) recorder_.emplace(config, std::move(scopes));
 }
 
 void PropertyRun::Watch(const NodeList* nodes, std::function<void(const JournalRecord&)> recorded,
@@ -228,14 +243,10 @@ absl::StatusOr<Verdict> PropertyRun::CheckEvents(const absl::StatusOr<std::vecto
   }
   Verdict worst = VerdictOfProperties(Validity::kValid, events->size());
   for (WorkloadProgram* program : programs_) {
-    const absl::StatusOr<EventKinds> kinds = EventKindsOf(program->description());
-    if (!kinds.ok()) return EscapedMistake(kinds.status());
-    if (kinds->none()) continue;
-    EventList wanted;
-    for (const RunEvent& event : *events) {
-      if (Has(*kinds, event.kind)) wanted.push_back(&event);
-    }
-    absl::StatusOr<Verdict> verdict = CheckWithOne(*program, wanted, history);
+    const absl::StatusOr<EventScope> scope = EventScopeOf(program->description());
+    if (!scope.ok()) return EscapedMistake(scope.status());
+    if (scope->kinds.none()) continue;
+    absl::StatusOr<Verdict> verdict = CheckWithOne(*program, *scope, *recorder_, *events, history);
     if (!verdict.ok()) return EscapedMistake(verdict.status());
     if (verdict->valid > worst.valid) worst = *std::move(verdict);
   }
@@ -251,6 +262,12 @@ absl::StatusOr<Verdict> PropertyRun::CheckEvents(const absl::StatusOr<std::vecto
 }
 
 absl::StatusOr<Verdict> PropertyRun::CheckStored(const std::string& directory, const History& history) {
+  const std::string path = Concat(directory, "/results.json");
+  const absl::StatusOr<std::string> text = ReadFile(path);
+  if (!text.ok()) return text.status();
+  const Json results = ParseJson(*text).value_or(Json());
+  if (!results.is_object()) return absl::DataLossError(Concat(EscapeForTerminal(path), " is damaged"));
+  if (results.Find("end") != nullptr || results.Find("skips_final") != nullptr) return VerdictOfEarlyEnd();
   std::set<std::string> shapes;
   return CheckEvents(recorder_->ReadStored(directory, history), history, &shapes);
 }
@@ -287,10 +304,10 @@ absl::StatusOr<std::vector<AssertionSeen>> PropertyRun::Labels(const History& hi
 
 absl::Status PropertyRun::Check(RunResult* result) {
   SimulationResult& simulation = result->simulation;
-  // A run that ends early has its verdict anyway, and a check could blame the end for missing events.
-  if (checks_events() && simulation.reason == EndReason::kCompleted && !simulation.skips_final) {
-    absl::StatusOr<Verdict> verdict =
-        CheckEvents(recorder_->Finish(simulation.history), simulation.history, &result->event_shapes);
+  if (checks_events()) {
+    absl::StatusOr<Verdict> verdict = VerdictOfEarlyEnd();
+    if (simulation.reason == EndReason::kCompleted && !simulation.skips_final)
+      verdict = CheckEvents(recorder_->Finish(simulation.history), simulation.history, &result->event_shapes);
     if (!verdict.ok()) return verdict.status();
     result->properties = *std::move(verdict);
   }

@@ -1,5 +1,6 @@
-// Properties: the checks of a run's events, and the labels that programs count (docs/reference/properties.md). Errors
-// are escaped for a terminal. One thread.
+// Properties: the checks of a run's events, and the labels that programs count (docs/reference/properties.md). A check
+// without a violation is valid only if the run reached its end, and the program got all events of its scope. Otherwise
+// it is unknown. Errors are escaped for a terminal. One thread.
 #pragma once
 
 #include <functional>
@@ -18,6 +19,9 @@
 #include "workloads/program.h"
 
 namespace gyre {
+
+// The anomaly of an unknown verdict of properties. Its witness has the `reason`.
+inline constexpr char kEventsNotChecked[] = "events-not-checked";
 
 // REQUIRES: config.properties. `before_exec` is as in WorkloadProgram::Start.
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartPropertiesProgram(const RunConfig& config,
@@ -44,7 +48,7 @@ class PropertyRun {
 
   // Replaces Watch and Check for a stored run. REQUIRES: checks_events().
   absl::StatusOr<Verdict> CheckStored(const std::string& directory, const History& history);
-  bool checks_events() const { return kinds_.any(); }
+  bool checks_events() const { return recorder_.has_value(); }
   // The labels so far, and the required ones, sorted.
   absl::StatusOr<std::vector<AssertionSeen>> Labels(const History& history) const;
 
@@ -55,7 +59,6 @@ class PropertyRun {
   const RunConfig& config_;
   WorkloadProgram* const properties_;
   std::vector<WorkloadProgram*> programs_;
-  EventKinds kinds_;  // of all programs
   std::optional<EventRecorder> recorder_;
 };
 

@@ -23,6 +23,7 @@
 #include "tools/run/delay_tape.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/error_watch.h"
+#include "tools/run/expected_exits.h"
 #include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/pack_root.h"
@@ -33,6 +34,7 @@
 #include "tools/run/run_script.h"
 #include "tools/run/serve.h"
 #include "tools/run/service_setup.h"
+#include "tools/run/slow_run.h"
 #include "tools/run/start_crash.h"
 #include "tools/run/thread_schedule.h"
 #include "tools/run/upgrade.h"
@@ -143,6 +145,17 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   return host;
 }
 
+// A command has no messages, so its time limit raises the budget.
+uint64_t MaxWorkOf(const RunConfig& config) {
+  constexpr uint64_t kEventsPerMessage = 10;
+  constexpr int64_t kCommandEventsPerSecond = 4500;  // just under the default budget in the default time limit
+  uint64_t asked = 0;
+  if (config.max_messages != SimulationConfig::kDefaultMaxMessages) asked = config.max_messages * kEventsPerMessage;
+  if (HasNode(config, &NodeTraits::is_standalone))
+    asked = static_cast<uint64_t>(config.time_limit.ns() / Seconds(1).ns() * kCommandEventsPerSecond);
+  return std::max(SimulationConfig::kDefaultMaxWork, asked);
+}
+
 SimulationConfig SimulationConfigOf(const RunConfig& config) {
   SimulationConfig simulation;
   simulation.seed = config.seed;
@@ -160,6 +173,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   simulation.recovery = config.converge_within.value_or(simulation.recovery);
   simulation.awaits_backoff = !config.converge_within.has_value() && config.parity.empty();
   simulation.recover_within = config.recover_within;
+  simulation.expected_exits = ExpectedExitsOf(config);
   for (const NodeConfig& node : config.nodes) {
     const bool has_health_check = node.container.has_value() && !node.container->health.command.empty();
     if (has_health_check && IsTested(config, node)) simulation.health_checked.push_back(node.name);
@@ -175,6 +189,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   simulation.start_gap = config.start_gap;
   simulation.setup_report = config.setup_timeout.value_or(Duration());
   simulation.max_messages = config.max_messages;
+  simulation.max_work = MaxWorkOf(config);
   simulation.max_events = config.candidate.max_events;
   simulation.skips_recovery_check = config.candidate.skips_recovery_check;
   simulation.max_line_bytes = config.max_line_bytes;
@@ -235,8 +250,9 @@ SimulationHooks HooksOf(const RunConfig& config, const NodeList& nodes, const Ru
   if (!HasNode(config, &NodeTraits::defines_operations) && !config.properties.has_value()) {
     hooks.is_invalid_prefix = [&config](const History& history) { return IsInvalidPrefix(config, history); };
   }
-  hooks.progress = [&](const Progress& progress) {
+  hooks.progress = [&, notice = SlowRunNotice()](const Progress& progress) mutable {
     scope.Reached(progress.now);
+    notice.Update(SeedOf(config), progress);
     if (surroundings.progress) surroundings.progress(progress);
   };
   hooks.log = [&](size_t node, Instant time, std::string_view bytes) {
@@ -327,7 +343,7 @@ void Report(const RunHost& run_host, const RunConfig& config, RunResult* result)
   for (uint32_t i = 0; i < names.size(); ++i) {
     const ProcessReport report = host.Report(i);
     result->nodes.push_back({names[i], report.call_digest, report.stops, report.calls, report.call_log,
-                             report.connects, report.leak, report.unsupported});
+                             report.connects, report.leak, report.unsupported, report.has_sanitizer});
     result->unpaused.insert(report.unpaused.begin(), report.unpaused.end());
     const bool is_reordered = report.has_paused || (config.thread_schedule != "fifo" && !HasPauses(config));
     if (report.has_threads) result->paused_threads = result->paused_threads == true || is_reordered;
@@ -345,6 +361,12 @@ void RejectUnservedRequests(const ReplyCensus& census, std::vector<RunFinding>* 
     if (!IsMalformedReply(finding) || *finding.facts.Find("expected") == Json("error")) continue;
     finding.invalidates |= census.IsBroken(finding.node, finding.facts.Find("request")->AsString());
   }
+  // The reply says more than the outage that follows from it.
+  const auto is_rejected = [](const RunFinding& each) { return IsMalformedReply(each) && each.invalidates; };
+  if (std::ranges::none_of(*findings, is_rejected)) return;
+  std::erase_if(*findings, [](const RunFinding& each) {
+    return each.kind == kNoRecovery && each.facts.StringField("error") == kMalformedReply;
+  });
 }
 
 RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const ReplyCensus* census,
@@ -474,11 +496,11 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   RunResult result = ResultOf(config, *std::move(simulation), census.get(), tests, std::move(*code_events));
   result.files = files.Close();
   if (docker != nullptr) docker->Report(&result);
+  Report(host, config, &result);
   if (absl::Status status = AddVerdict(config, program, &properties, tests, &result); !status.ok()) return status;
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   script.Report(program, &result);
-  Report(host, config, &result);
   if (surroundings.needs_manifest) ReportInputs(host.host(), config, properties, &result);
   ReportSetups(*setups, &result);
   return result;

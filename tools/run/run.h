@@ -95,8 +95,8 @@ bool IsInvalidPrefix(const RunConfig& config, const History& history);
 void CheckResult(const RunConfig& config, RunResult* result);
 // The same, if the verdict of the workload's checker is known.
 void CheckResult(const RunConfig& config, Verdict workload, RunResult* result);
-// Whether faults explain it if no operation of the kind `f` succeeded in the history.
-bool IsExcusedByFaults(const SimulationResult& simulation, const std::string& f);
+// Whether the run may be valid although no operation of the kind `f` succeeded during its load.
+bool IsExcused(const SimulationResult& simulation, const std::string& f);
 
 // An error is the user's or the machine's: one sentence that says what, where, and what to do.
 absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& given);

@@ -81,7 +81,7 @@ std::vector<OutcomesSeen> OutcomesOf(const RunConfig& config, const SimulationRe
   std::vector<OutcomesSeen> all;
   for (auto& [name, outcomes] : seen) {
     outcomes.name = name;
-    outcomes.is_excused = outcomes.ok == 0 && !has_commands && IsExcusedByFaults(simulation, name);
+    outcomes.is_excused = outcomes.ok == 0 && !has_commands && IsExcused(simulation, name);
     const auto tally = has_commands ? simulation.tallies.end() : simulation.tallies.find(name);
     if (tally != simulation.tallies.end()) outcomes.unserved = tally->second.completed - tally->second.served;
     outcomes.unserved -= std::min(outcomes.unserved, expected[name]);

@@ -32,6 +32,7 @@ namespace {
 
 constexpr size_t kBytesOfEventHead = 50;  // its index, kind and time
 constexpr size_t kWordsOfLogShape = 4;
+constexpr size_t kMaxNamedGaps = 4;
 
 std::string_view NameOfKind(RunEvent::Kind kind) { return kRunEventKinds[static_cast<size_t>(kind)]; }
 
@@ -72,25 +73,6 @@ Json TakeHeaders(int64_t lines, std::string* text) {
 
 }  // namespace
 
-absl::StatusOr<EventKinds> EventKindsOf(const WorkloadDescription& description) {
-  EventKinds kinds;
-  if (!description.checks_events) {
-    if (description.event_kinds.empty()) return kinds;
-    return absl::InvalidArgumentError("The program has event_kinds, but no check_events. Check that method's name.");
-  }
-  for (const std::string& name : description.event_kinds) {
-    const auto* const found = std::ranges::find(kRunEventKinds, name);
-    if (found == std::end(kRunEventKinds)) {
-      const std::vector<std::string> names(std::begin(kRunEventKinds), std::end(kRunEventKinds));
-      return absl::InvalidArgumentError(Concat("The program's event_kinds has ", Quoted(Json(name)),
-                                               ", which does not exist. Choose from ", absl::StrJoin(names, ", "),
-                                               "."));
-    }
-    kinds.set(static_cast<size_t>(found - kRunEventKinds));
-  }
-  return kinds.none() ? kinds.set() : kinds;
-}
-
 void AppendEvent(const RunEvent& event, size_t index, std::string_view fields, std::string* text) {
   constexpr int64_t kNsPerSecond = 1'000'000'000;
   absl::StrAppend(text, R"({"index":)", index, R"(,"kind":")", ToAbsl(NameOfKind(event.kind)), R"(","time":)",
@@ -99,7 +81,9 @@ void AppendEvent(const RunEvent& event, size_t index, std::string_view fields, s
 }
 
 // A properties program gets all of gyre's environment.
-EventRecorder::EventRecorder(const RunConfig* config, EventKinds kinds) : config_(*config), kinds_(kinds) {
+EventRecorder::EventRecorder(const RunConfig* config, std::vector<EventScope> scopes)
+    : config_(*config), scopes_(std::move(scopes)) {
+  for (const EventScope& scope : scopes_) kinds_ |= scope.kinds;
   for (const Secret& secret : CallersSecrets()) masker_.AddSecret(secret.value);
 }
 
@@ -115,13 +99,13 @@ std::string EventRecorder::NameField(std::string_view field, uint32_t endpoint) 
 }
 
 void EventRecorder::Add(RunEvent event, std::vector<RunEvent>* events) {
-  if (!Has(kinds_, event.kind)) return;
+  if (std::ranges::none_of(scopes_, [&](const EventScope& scope) { return IsIn(scope, event); })) return;
   bytes_ += kBytesOfEventHead + event.fields.size();
   if (bytes_ <= kMaxEventBytes) events->push_back(std::move(event));
 }
 
 void EventRecorder::Record(const JournalRecord& record) {
-  using enum RunEvent::Kind;
+  using enum RunEventKind;
   if (bytes_ > kMaxEventBytes) return;
   trace_.end = std::max(trace_.end, record.time.ns());
   if (record.kind == JournalRecord::Kind::kEndpoint)
@@ -140,16 +124,15 @@ void EventRecorder::Record(const JournalRecord& record) {
          ShapeOf(kFault, fault.StringField("f"))},
         &of_journal_);
   } else if (event.kind == TraceEvent::Kind::kStart && event.node < trace_.endpoints.size()) {
-    Add({kStart, event.time, NameField("node", event.node), ShapeOf(kStart, "")}, &of_journal_);
+    Add({kStart, event.time, NameField("node", event.node), ShapeOf(kStart, ""), {event.node}}, &of_journal_);
   } else if (event.kind == TraceEvent::Kind::kDeath && event.node < trace_.endpoints.size()) {
-    Add({kExit, event.time, NameField("node", event.node) + MembersOf(Json::ObjectOf({{"text", event.text}})),
-         ShapeOf(kExit, "")},
-        &of_journal_);
+    const std::string fields = NameField("node", event.node) + MembersOf(Json::ObjectOf({{"text", event.text}}));
+    Add({kExit, event.time, fields, ShapeOf(kExit, ""), {event.node}}, &of_journal_);
   }
 }
 
 void EventRecorder::RecordMessage(const RawEvent& event, uint32_t number) {
-  using enum RunEvent::Kind;
+  using enum RunEventKind;
   const TraceMessage& message = trace_.messages[number];
   if (!IsNode(message.from) || !IsNode(message.to)) return;
   const RunEvent::Kind kind = event.kind == TraceEvent::Kind::kSend      ? kSend
@@ -163,11 +146,14 @@ void EventRecorder::RecordMessage(const RawEvent& event, uint32_t number) {
   // In valid JSON these are white space. A library may take the first for the end of the line.
   std::ranges::replace_if(fields, [](char c) { return c == '\r' || c == '\t'; }, ' ');
   if (kind == kDrop) fields += MembersOf(Json::ObjectOf({{"reason", event.text}}));
-  Add({kind, event.time, std::move(fields), ShapeOf(kind, trace_.types[message.type])}, &of_journal_);
+  Add({kind, event.time, std::move(fields), ShapeOf(kind, trace_.types[message.type]), {message.to, message.from}},
+      &of_journal_);
 }
 
 void EventRecorder::Log(const std::string& node, Instant time, std::string_view bytes) {
   if (!Has(kinds_, RunEvent::Kind::kLog) || bytes_ > kMaxEventBytes) return;
+  // A stored run has only this much of a log.
+  if (std::exchange(log_bytes_[node], log_bytes_[node] + bytes.size()) >= kMostLog) return;
   std::vector<LoggedLine>& lines = logs_[node];
   while (!bytes.empty()) {
     if (lines.empty() || lines.back().text.ends_with('\n')) lines.push_back({time, ""});
@@ -188,6 +174,7 @@ void EventRecorder::AddLines(std::vector<RunEvent>* events) {
       std::string text(absl::StripTrailingAsciiWhitespace(WithoutColors(std::exchange(line.text, ""))));
       if (text.empty()) continue;
       RunEvent event = {RunEvent::Kind::kLog, line.time, fields_of(text)};
+      event.place = {trace_.EndpointOf(node)};
       const bool has_known_value = masker_.Mask(&text, MaskStyle::kSameLength);
       if (MaskCredentials(&text) || has_known_value) event.masked_fields = fields_of(text);
       event.shape = ShapeOf(RunEvent::Kind::kLog, PlainWordsOf(LogLineInWords(text), kWordsOfLogShape));
@@ -216,10 +203,17 @@ std::string EventRecorder::FieldsOfRequest(const ServiceCall& call) {
 }
 
 void EventRecorder::AddRequest(const ServiceCall& masked, const ServiceCall& plain, std::vector<RunEvent>* events) {
+  // A message that the server pushes goes to the client.
+  PacketSummary packet;
+  ParseSummary(texts_[plain.packets[0]], &packet);
+  const uint32_t client = packet.connection.initiator;
+  const uint32_t server = plain.from == client ? plain.to : plain.from;
+  ports_[server].insert(plain.port);
   Add({.kind = RunEvent::Kind::kRequest,
        .time = Instant(plain.sent),
        .fields = FieldsOfRequest(plain),
        .shape = masked.is_opaque() ? "" : ShapeOf(RunEvent::Kind::kRequest, WordsOfRequest(masked)),
+       .place = {server, client, plain.port},
        .masked_fields = masked.has_credentials ? FieldsOfRequest(masked) : "",
        .end = Instant(plain.outcome <= ServiceCall::Outcome::kError ? plain.ended : 0)},
       events);
@@ -254,8 +248,8 @@ absl::StatusOr<std::vector<RunEvent>> EventRecorder::Merge(const std::vector<Ser
   }
   if (bytes_ > kMaxEventBytes) {
     return absl::ResourceExhaustedError(Concat("the events exceed ", kMaxEventBytes >> 20,
-                                               " MiB, so check_events did not run. Name fewer event_kinds, or lower "
-                                               "--time-limit or --longest-outage"));
+                                               " MiB, so check_events did not run. Name fewer event_kinds or "
+                                               "event_services, or lower --time-limit or --longest-outage"));
   }
   std::ranges::stable_sort(others, {}, &RunEvent::time);
   std::vector<RunEvent> events;
@@ -275,12 +269,51 @@ absl::StatusOr<std::vector<RunEvent>> EventRecorder::Merge(const std::vector<Ser
 absl::StatusOr<std::vector<RunEvent>> EventRecorder::Finish(const History& history) {
   if (!Has(kinds_, RunEvent::Kind::kRequest)) return Merge({}, {}, history);
   const auto summary_of = [&](uint32_t number) { return std::string_view(texts_[number]); };
-  std::vector<ServiceCall> masked = DecodeServiceCalls(trace_, payloads_, summary_of);
+  auto [masked, gaps] = DecodeTraffic(trace_, payloads_, summary_of);
+  gaps_ = std::move(gaps);
   MaskCalls(config_.secrets, &masker_, &masked);
   if (std::ranges::none_of(masked, &ServiceCall::has_credentials)) return Merge(masked, masked, history);
   // A mask would make two fencing tokens equal.
   const UnmaskedDecoding unmasked;
-  return Merge(masked, DecodeServiceCalls(trace_, payloads_, summary_of), history);
+  DecodedTraffic plain = DecodeTraffic(trace_, payloads_, summary_of);
+  gaps_->merge(plain.gaps);
+  return Merge(masked, plain.calls, history);
+}
+
+std::string EventRecorder::WhyIncomplete(const EventScope& scope) const {
+  if (std::string missing = scope.MissingNode(trace_); !missing.empty()) return missing;
+  for (const EventScope::Service& service : scope.services) {
+    const auto ports = ports_.find(trace_.EndpointOf(service.name));
+    const auto is_listed = [&](int64_t port) {
+      return std::ranges::any_of(scope.services, [&](const EventScope::Service& each) {
+        return each.name == service.name && (each.port == 0 || each.port == port);
+      });
+    };
+    if (ports == ports_.end() || std::ranges::any_of(ports->second, is_listed)) continue;
+    return Concat("event_services has ", service.name, ":", service.port, ", but its requests went to port ",
+                  absl::StrJoin(ports->second, " and "));
+  }
+  for (const auto& [node, bytes] : log_bytes_) {
+    if (bytes >= kMostLog && scope.Contains(RunEvent::Kind::kLog, {trace_.EndpointOf(node)}, trace_))
+      return Concat("check_events got only the first ", kMostLog >> 20, " MiB of the log of ", node, ". Log less");
+  }
+  if (!gaps_.ok()) return Has(scope.kinds, RunEvent::Kind::kRequest) ? std::string(gaps_.status().message()) : "";
+  std::vector<std::string> links;
+  GapWords first = {};
+  // The gaps that hide most come first.
+  for (auto gap = gaps_->rbegin(); gap != gaps_->rend() && links.size() <= kMaxNamedGaps; ++gap) {
+    if (!scope.Contains(RunEvent::Kind::kRequest, {gap->server, gap->client, gap->port}, trace_)) continue;
+    if (links.empty()) first = WordsOfGap(gap->reason);
+    const std::string link =
+        Concat(trace_.endpoints[gap->client].name, "->", trace_.endpoints[gap->server].name, ":", gap->port);
+    if (std::ranges::count(links, link) == 0) links.push_back(link);
+  }
+  if (links.empty()) return "";
+  if (links.size() > kMaxNamedGaps) links.back() = "and more";
+  return Concat("check_events did not see all requests of ", links[0], ", because ", first.cause, ". ", first.remedy,
+                first.remedy[0] == '\0' ? "List" : ", or list",
+                " only the services that the property is about in event_services",
+                links.size() > 1 ? ". Also incomplete: " : "", absl::StrJoin(links.begin() + 1, links.end(), ", "));
 }
 
 absl::StatusOr<std::vector<RunEvent>> EventRecorder::ReadStored(const std::string& directory, const History& history) {
@@ -298,9 +331,14 @@ absl::StatusOr<std::vector<RunEvent>> EventRecorder::ReadStored(const std::strin
   }
   if (!Has(kinds_, RunEvent::Kind::kRequest) || !trace_.has_packets) return Merge({}, {}, history);
   const std::string path = Concat(directory, "/", kRequestsFile);
-  if (!Exists(path)) {
-    return absl::NotFoundError(Concat("the run has no decoded requests; store a copy that has them: ", ProgramName(),
-                                      " replay ", ShellWord(directory), " --store store"));
+  const std::string replay = Concat(ProgramName(), " replay ", ShellWord(directory), " --store store");
+  if (!Exists(path))
+    return absl::NotFoundError(Concat("the run has no decoded requests; store a copy that has them: ", replay));
+  if (const std::string gaps = Concat(directory, "/", kGapsFile); Exists(gaps)) {
+    gaps_ = ReadTrafficGaps(gaps, trace_);
+    if (!gaps_.ok()) return gaps_.status();
+  } else {
+    gaps_ = absl::NotFoundError(Concat("the run does not say whether all requests were decoded; run ", replay));
   }
   absl::StatusOr<std::vector<ServiceCall>> calls = ReadServiceCalls(path, trace_);
   if (!calls.ok()) return calls.status();

@@ -3,9 +3,9 @@
 // One thread.
 #pragma once
 
-#include <bitset>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,11 +14,12 @@
 #include "sim/history/journal.h"
 #include "sim/history/op.h"
 #include "tools/run/config.h"
+#include "tools/run/event_scope.h"
 #include "tools/secrets/value_masker.h"
 #include "tools/trace/linker.h"
 #include "tools/trace/payloads.h"
 #include "tools/trace/service_call.h"
-#include "workloads/program.h"
+#include "tools/trace/traffic_gap.h"
 
 namespace gyre {
 
@@ -27,36 +28,26 @@ inline constexpr size_t kMaxEventBytes = 128u << 20;
 inline constexpr char kAnyEventShape[] = "check_events";
 
 struct RunEvent {
-  // A working system need not have the kinds from kDrop on.
-  enum class Kind : uint8_t { kSend, kReceive, kRequest, kLog, kOperation, kDrop, kFault, kStart, kExit };
+  using Kind = RunEventKind;
 
   Kind kind = Kind::kSend;
   Instant time;
   std::string fields = {};  // as JSON members, without `index`, `kind` and `time`
   // The kind and a few words that survive a fix and another seed: "send append", "request POST /charges".
   std::string shape = {};
+  EventPlace place = {};
   std::string masked_fields = {};        // replace `fields` in a witness; empty: those have no credentials
   Instant end = {};                      // of a request that got its response
   uint32_t invocation = History::kNone;  // of an operation: its position in the history
 };
-
-// In the order of RunEvent::Kind.
-inline constexpr std::string_view kRunEventKinds[] = {"send",  "receive", "request", "log", "operation",  // traffic
-                                                      "drop",  "fault",                                   // the nemesis
-                                                      "start", "exit"};
-using EventKinds = std::bitset<std::size(kRunEventKinds)>;
-inline bool Has(const EventKinds& kinds, RunEvent::Kind kind) { return kinds[static_cast<size_t>(kind)]; }
-
-// The kinds that the program wants; none if it has no check_events. An error is a mistake in the program.
-absl::StatusOr<EventKinds> EventKindsOf(const WorkloadDescription& description);
 
 // Appends the event as a JSON object, with `fields` in place of its own.
 void AppendEvent(const RunEvent& event, size_t index, std::string_view fields, std::string* text);
 
 class EventRecorder {
  public:
-  // `config` is borrowed.
-  EventRecorder(const RunConfig* config, EventKinds kinds);
+  // `config` is borrowed. The recorder keeps the events of all `scopes`.
+  EventRecorder(const RunConfig* config, std::vector<EventScope> scopes);
   EventRecorder(const EventRecorder&) = delete;
   EventRecorder& operator=(const EventRecorder&) = delete;
 
@@ -67,6 +58,11 @@ class EventRecorder {
   absl::StatusOr<std::vector<RunEvent>> Finish(const History& history);
   // REQUIRES: nothing was recorded.
   absl::StatusOr<std::vector<RunEvent>> ReadStored(const std::string& directory, const History& history);
+  bool IsIn(const EventScope& scope, const RunEvent& event) const {
+    return scope.Contains(event.kind, event.place, trace_);
+  }
+  // After those calls: why the events lack something that happened in the scope, with the remedy. Otherwise empty.
+  std::string WhyIncomplete(const EventScope& scope) const;
   // After those calls, it has the credentials of the requests, and the secrets that a program can read.
   const ValueMasker& masker() const { return masker_; }
   // The requests that were masked before they were stored.
@@ -91,7 +87,8 @@ class EventRecorder {
                                               const std::vector<ServiceCall>& plain, const History& history);
 
   const RunConfig& config_;
-  const EventKinds kinds_;
+  const std::vector<EventScope> scopes_;
+  EventKinds kinds_;  // of all scopes
   Trace trace_;
   Linker linker_{&trace_};
   Payloads payloads_{kMaxDecodedBytes};
@@ -99,6 +96,9 @@ class EventRecorder {
   std::vector<RunEvent> of_journal_;
   std::map<std::string, std::vector<LoggedLine>> logs_;  // by node; the last line is unfinished
   std::map<ConnectionId, uint64_t> connections_;         // their numbers
+  std::map<uint32_t, std::set<int64_t>> ports_;          // that got requests, by server
+  std::map<std::string, uint64_t> log_bytes_;            // by node
+  absl::StatusOr<TrafficGaps> gaps_ = TrafficGaps();     // an error if a stored run does not have them
   ValueMasker masker_ = MaskerOf(config_.secrets);
   size_t bytes_ = 0;
   size_t masked_requests_ = 0;

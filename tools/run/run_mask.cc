@@ -60,6 +60,10 @@ RunMask::RunMask(const RunConfig* config) : config_(*config), masker_(MaskerOf(c
 RunMask::JournalListener RunMask::Watch(JournalListener recorded, SimulationHooks* hooks) {
   if (masker_.empty()) return recorded;
   log_ = std::exchange(hooks->log, std::bind_front(&RunMask::Log, this));
+  hooks->progress = [this, report = hooks->progress](Progress progress) {
+    masker_.Mask(&progress.busiest);
+    report(progress);
+  };
   recorded = [this, journal = std::exchange(hooks->journal, &digested_)](const JournalRecord& record) {
     Record(record, journal);
   };

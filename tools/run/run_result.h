@@ -17,6 +17,7 @@
 #include "sim/test_output/test_list.h"
 #include "tools/run/config.h"
 #include "tools/run/failed_tests.h"
+#include "tools/run/obligation.h"
 
 namespace gyre {
 
@@ -29,6 +30,7 @@ struct NodeReport {
   std::vector<std::string> connects = {};     // as in ProcessReport
   Json leak = {};                             // the facts of its first leak, or null
   std::vector<std::string> unsupported = {};  // as in ProcessReport
+  bool has_sanitizer = false;                 // a process had the runtime of a sanitizer or of Go's race detector
 };
 
 // A test's use of its Docker engine.
@@ -42,7 +44,8 @@ struct RunResult {
   SimulationResult simulation;
   // Set if secrets were masked (run_mask.h). Only a checker may read the real history.
   std::optional<History> real_history;
-  Validity valid = Validity::kUnknown;
+  Obligations obligations;
+  Validity valid = Validity::kUnknown;  // VerdictOf(obligations)
   // Maelstrom's map: {stats, availability, exceptions, net, workload, valid?}. tools/explain/describe.h
   // fills in its "anomalies" and "findings", and sets `text` and `leak`.
   Json results;

@@ -77,6 +77,7 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.has_costly_start = result.has_costly_start;
   summary.is_varied = config.is_varied;
   summary.valid = result.valid;
+  summary.obligations = result.obligations;
   summary.reason = std::string(ToString(result.simulation.reason));
   summary.grade = result.grade;
   summary.leak = result.leak;
@@ -128,6 +129,7 @@ Json ToJson(const RunSummary& summary) {
                               {"doublecheck", TextOrNull(summary.doublecheck)}});
   AddToJson(summary.failure, &json);
   json.Set("text", TextOrNull(summary.text));
+  if (!summary.obligations.empty()) json.Set("obligations", ToJson(summary.obligations));
   if (!summary.unpaused.empty()) json.Set("unpaused", Json::Array(summary.unpaused.begin(), summary.unpaused.end()));
   if (summary.paused_threads.has_value()) json.Set("paused_threads", *summary.paused_threads);
   if (const std::optional<DockerUse>& use = summary.docker; use.has_value()) {
@@ -159,6 +161,7 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
     return absl::InvalidArgumentError("not the result of a run from this version of gyre");
   }
   summary.failure = *std::move(failure);
+  summary.obligations = ObligationsFromJson(json.Field("obligations")).value_or(Obligations());
   summary.is_varied = json.Field("varied") == Json(true);
   if (const Json* docker = json.Find("docker"); docker != nullptr) {
     DockerUse& use = summary.docker.emplace();
@@ -189,6 +192,14 @@ FailureMatch MatchOf(const Failure& saved, const RunSummary& run, bool is_edited
   // After a crash, any test may fail.
   const bool has_test = !test.empty() && run.failure.symptom.empty() && TestList{run.failed_tests.names}.HasRun(test);
   return match == FailureMatch::kOther && has_test ? FailureMatch::kSameTest : match;
+}
+
+void MakeUnknown(const std::string& text, RunSummary* summary) {
+  WithdrawViolations(text, &summary->obligations);
+  if (VerdictOf(summary->obligations) == Validity::kValid)
+    summary->obligations.push_back({"test", Obligation::State::kUnchecked, text});
+  summary->valid = VerdictOf(summary->obligations);
+  summary->text = text;
 }
 
 ExitStatus StatusOf(const RunSummary& summary) {

@@ -18,6 +18,7 @@ struct RunSummary {
   uint64_t seed = 0;
   bool is_varied = false;  // as in Seed
   Validity valid = Validity::kUnknown;
+  Obligations obligations = {};      // none in a seed file, or from a release without them
   std::string reason = "completed";  // why it ended, a word of EndReason
   std::string grade = "exact";
   std::string leak;
@@ -56,6 +57,9 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json);
 
 // kOther unless the run is invalid. A run in which several tests fail has the saved test among them.
 FailureMatch MatchOf(const Failure& saved, const RunSummary& run, bool is_edited = false);
+
+// For a run whose verdict gyre cannot trust. `text` becomes its first problem.
+void MakeUnknown(const std::string& text, RunSummary* summary);
 
 // 0, 1 or 2; 130 when it was interrupted.
 ExitStatus StatusOf(const RunSummary& summary);

@@ -67,7 +67,7 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunC
   if (!program.ok()) return EscapedMistake(program.status());
   const auto speaks_json_lines = [](const NodeConfig& node) { return !node.container && !node.traits.listens; };
   absl::Status can_run = CheckCanRun((*program)->description(), std::ranges::all_of(config.nodes, speaks_json_lines));
-  can_run.Update(EventKindsOf((*program)->description()).status());
+  can_run.Update(EventScopeOf((*program)->description()).status());
   if (!can_run.ok()) return EscapedMistake(can_run);
   return program;
 }
@@ -96,19 +96,14 @@ absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
     mistake_ = CheckStillGenerated(*program_, *config_.script, simulation->history);
   }
   if (!mistake_.ok()) return EscapedMistake(mistake_);
-  // The user's checks may rely on the final operations. A crash has decided the verdict anyway.
-  if (simulation->skips_final) {
-    Verdict unknown;
-    unknown.valid = Validity::kUnknown;
-    unknown.details = Json::ObjectOf({{"valid?", ToJson(unknown.valid)}});
-    return unknown;
-  }
   const auto check = [&](const History& part) -> absl::StatusOr<Verdict> {
     // A check may have kept state from its first call.
     const WorkloadDescription& description = program_->description();
     const bool is_stale = &part != &simulation->history && description.has_own_check() && !description.has_model;
     if (absl::Status status = is_stale ? program_->Restart() : absl::OkStatus(); !status.ok()) return status;
-    return CheckWithProgram(*program_, part, CheckOptionsOf(config_));
+    CheckOptions options = CheckOptionsOf(config_);
+    options.lacks_final = simulation->skips_final;
+    return CheckWithProgram(*program_, part, options);
   };
   absl::StatusOr<Verdict> verdict = CheckEarlyPhasesFirst(simulation->history, check);
   if (!verdict.ok()) return EscapedMistake(verdict.status());

@@ -189,10 +189,12 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
       !request.wanted_text.empty() && HasText(result->command_output, request.wanted_text);
   result->failed_tests.has_similar_text =
       !request.wanted_text.empty() && HasSimilarText(result->command_output, request.wanted_text);
-  const RunSummary summary = Summarize(config, *result);
+  RunSummary summary = Summarize(config, *result);
+  // `gyre run` adds up the labels and assertions of its seeds. No search needs the rest.
+  summary.coverage = {.pairs = {}, .faults = {}, .assertions = std::move(summary.coverage.assertions)};
   const auto is_unknown = [](const Op& op) { return op.type == OpType::kInfo && op.process != kNemesis; };
   const bool has_details = request.wants_details && (request.only_for == nullptr || request.only_for->IsIn(summary));
-  return Json::ObjectOf({{"result", ToJson(summary)},
+  return Json::ObjectOf({{"result", ToJsonWithCoverage(summary)},
                          {"at_end", summary.at_end},
                          {"in_recovery", summary.in_recovery},
                          {"failed_tests", ToJson(summary.failed_tests)},

@@ -13,9 +13,10 @@ absl::Status WriteRequestsFile(const std::string& directory, const Payloads& pay
                                const std::vector<Secret>& secrets, ValueMasker* masker) {
   const absl::StatusOr<std::unique_ptr<Trace>> trace = ReadTrace(Concat(directory, "/", kJournalFile));
   if (!trace.ok()) return trace.status();
-  std::vector<ServiceCall> calls = DecodeServiceCalls(**trace, payloads);
+  auto [calls, gaps] = DecodeTraffic(**trace, payloads);
   MaskCalls(secrets, masker, &calls);
   absl::Status status = WriteServiceCalls(Concat(directory, "/", kRequestsFile), calls, **trace);
+  status.Update(WriteTrafficGaps(Concat(directory, "/", kGapsFile), gaps, **trace));
   if (std::ranges::none_of(calls, &ServiceCall::has_credentials)) return status;
   const std::string logs = Concat(directory, "/", kNodeLogs, "/");
   for (const std::string& name : ListDirectory(logs).value_or(std::vector<std::string>())) {

@@ -160,6 +160,7 @@ bool MustHold(const SeedExpectation& expectation, const RunRecord& recorded) {
 std::string ToText(const SeedFile& seed, const std::string& path) {
   RunRecord record = seed.record;
   MakePathsRelative(path, &record);
+  record.result.obligations.clear();  // their evidence may quote private output
   const std::string& anomaly = seed.expect.anomaly;
   Json json = Json::ObjectOf({{"story", seed.story},
                               {"expect", Json::ObjectOf({{"valid", ToJson(seed.expect.valid)},

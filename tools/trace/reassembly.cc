@@ -40,6 +40,8 @@ class TcpStreams {
     using Kind = Packet::Kind;
     const bool is_from_client = At(number).from == packet.connection.initiator;
     StreamPackets& side = is_from_client ? client_ : server_;
+    client_node_ = is_from_client ? At(number).from : At(number).to;
+    server_node_ = is_from_client ? At(number).to : At(number).from;
     port_ = is_from_client ? packet.dest_port : packet.src_port;
     if (packet.kind == Kind::kSyn || packet.kind == Kind::kAccept) side.open = std::min(side.open, number);
     if (packet.kind == Kind::kFin || packet.kind == Kind::kReset || packet.kind == Kind::kRefuse) {
@@ -52,12 +54,16 @@ class TcpStreams {
     side.data.emplace_back((is_from_client ? conversation_.client() : conversation_.server()).size(), number);
   }
 
-  void Decode(std::vector<ServiceCall>* calls) const {
+  void Decode(DecodedTraffic* traffic) const {
+    DecodedConversation decoded = DecodeConversation(conversation_);
+    if (is_truncated_) decoded.gap = WireGap::kTooMuch;
+    if (client_.open == kNoMessageNumber && !decoded.exchanges.empty()) decoded = {.gap = WireGap::kUndecoded};
+    if (decoded.gap != WireGap::kNone) traffic->gaps.insert({decoded.gap, client_node_, server_node_, port_});
+    std::vector<ServiceCall>* const calls = &traffic->calls;
     if (client_.open == kNoMessageNumber) return;
     if (client_.data.empty() && !is_truncated_ && DeliveryOf(server_.open) >= SendingOf(client_.close)) {
       return calls->push_back(FailedConnect());
     }
-    DecodedConversation decoded = DecodeConversation(conversation_);
     for (WireExchange& exchange : decoded.exchanges) {
       // A response that gyre did not keep is not a missing response.
       const bool is_awaited = !exchange.is_one_way && (!exchange.response.exists() || !exchange.response.is_complete);
@@ -174,32 +180,44 @@ class TcpStreams {
   Conversation conversation_;
   StreamPackets client_;
   StreamPackets server_;
+  uint32_t client_node_ = 0;
+  uint32_t server_node_ = 0;
   uint16_t port_ = 0;
   bool is_truncated_ = false;
 };
 
-}  // namespace
-
-std::vector<ServiceCall> DecodeServiceCalls(const Trace& trace, const Payloads& payloads) {
-  BodyReader bodies(trace);
-  return DecodeServiceCalls(trace, payloads, [&](uint32_t number) { return bodies.Read(number).value_or(""); });
+// A datagram is a response if earlier ones went the other way, to its source port.
+void AddDatagram(const TraceMessage& message, const PacketSummary& packet, TrafficGaps* gaps) {
+  if (packet.dest_port == 0) return;  // ICMP has no requests to a program
+  const bool is_response = packet.src_port != packet.dest_port &&
+                           gaps->contains({WireGap::kDatagram, message.to, message.from, packet.src_port});
+  if (!is_response) gaps->insert({WireGap::kDatagram, message.from, message.to, packet.dest_port});
 }
 
-std::vector<ServiceCall> DecodeServiceCalls(const Trace& trace, const Payloads& payloads,
-                                            absl::FunctionRef<std::string_view(uint32_t)> summary_of) {
+}  // namespace
+
+DecodedTraffic DecodeTraffic(const Trace& trace, const Payloads& payloads) {
+  BodyReader bodies(trace);
+  return DecodeTraffic(trace, payloads, [&](uint32_t number) { return bodies.Read(number).value_or(""); });
+}
+
+DecodedTraffic DecodeTraffic(const Trace& trace, const Payloads& payloads,
+                             absl::FunctionRef<std::string_view(uint32_t)> summary_of) {
+  DecodedTraffic traffic;
   std::map<ConnectionId, TcpStreams> connections;
   for (uint32_t i = 0; i < trace.messages.size(); ++i) {
     PacketSummary packet;
     if (!trace.messages[i].is_packet || !ParseSummary(summary_of(i), &packet)) continue;
-    if (packet.kind == Packet::Kind::kDatagram) continue;
+    if (packet.kind == Packet::Kind::kDatagram) {
+      AddDatagram(trace.messages[i], packet, &traffic.gaps);
+      continue;
+    }
     TcpStreams& streams = connections.try_emplace(packet.connection, trace).first->second;
     streams.Add(i, packet, payloads.BytesOf(trace.messages[i].id, packet));
   }
-  std::vector<ServiceCall> calls;
-  for (const auto& [id, streams] : connections) streams.Decode(&calls);
-  std::stable_sort(calls.begin(), calls.end(),
-                   [](const auto& a, const auto& b) { return a.packets[0] < b.packets[0]; });
-  return calls;
+  for (const auto& [id, streams] : connections) streams.Decode(&traffic);
+  std::ranges::stable_sort(traffic.calls, {}, [](const ServiceCall& call) { return call.packets[0]; });
+  return traffic;
 }
 
 }  // namespace gyre

@@ -53,7 +53,7 @@ ScenarioRun ScenarioRunOf(const Recorded& recorded, const RunRecord& replay, con
 
 RunSummary ReplayVerdict::Applied(RunSummary shown) const {
   if (answer != ReplayAnswer::kNotExercised || shown.valid != Validity::kValid || !search.has_value()) return shown;
-  shown.valid = Validity::kUnknown;
+  shown.valid = Validity::kUnknown;  // by the obligation "fix"
   shown.failure = {"not-exercised"};
   shown.text = search->not_exercised;
   return shown;
@@ -69,29 +69,42 @@ ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, Sce
                              : is_same                            ? kStillFails
                                                                   : kFailsDifferently;
   if (run.end == ScenarioRun::End::kDecided) return {alone};
-  if (alone == kFailsDifferently) {
-    const bool is_known = GateOf(*recorded.failure).Match(replay) == FailureMatch::kOther && options.is_known(replay);
-    if (is_known) run.end = ScenarioRun::End::kOtherBug;
-    if (run.end != ScenarioRun::End::kOtherBug && !options.is_for_bisect) return {alone};
-  }
+  const std::string file = alone == kFailsDifferently ? options.file_of(replay) : "";
+  if (!file.empty() && (!options.is_for_bisect || GateOf(*recorded.failure).Match(replay) == FailureMatch::kOther))
+    run.end = ScenarioRun::End::kOtherBug;
+  const bool is_new = alone == kFailsDifferently && file.empty() && !options.is_for_bisect;
+  if (is_new && run.end != ScenarioRun::End::kOtherBug) return {alone};
   VariantSearch search = SearchVariants(recorded, config, replay, options);
   if (Interrupted()) return {alone};
   if (run.did_less) search.doubt = "the command did far less than in the saved run, so it may have skipped its check";
   if (run.is_same_run)
     search.doubt = "the nodes did exactly what they did in the failing run, so only the check has changed";
   if (search.same.has_value()) return {kStillFails, search, search.same};
-  if (run.end == ScenarioRun::End::kOtherProblem || (alone == kFailsDifferently && !search.passing))
+  const VariantRun saved_run = {.summary = replay, .config = config, .name = "the saved run"};
+  if (!file.empty()) search.known.emplace(file, saved_run);
+  if (is_new) {
+    search.different = saved_run;
+    search.is_new = true;
+    return {kFailsDifferently, search};
+  }
+  if (search.is_new) return {kFailsDifferently, search, search.different};
+  if (run.end == ScenarioRun::End::kOtherProblem ||
+      (options.is_for_bisect && alone == kFailsDifferently && !search.passing)) {
     return {alone, search};
-  // Many commits of a history have other bugs, and git cannot bisect if it must skip them all.
-  if (search.is_in_saved_test || (search.is_decisive && !options.is_for_bisect))
-    return {kFailsDifferently, search, search.different};
+  }
+  if (search.is_in_saved_test) return {kFailsDifferently, search, search.different};
   if (!search.not_exercised.empty()) return {kNotExercised, search};
   if (run.end == ScenarioRun::End::kOtherBug) {
-    search.different = {.summary = replay, .config = config, .name = "the saved run"};
+    search.different = saved_run;
     search.doubt = kMayBeHidden;
   }
   if (run.end != ScenarioRun::End::kPasses && search.passing) return {kPasses, search, search.passing};
   return {alone, search};
+}
+
+Obligation::State StateOfFix(ReplayAnswer answer) {
+  using enum Obligation::State;
+  return answer == ReplayAnswer::kPasses ? kMet : answer == ReplayAnswer::kNotExercised ? kUnchecked : kViolated;
 }
 
 bool IsAsExpected(const Recorded& recorded, ReplayAnswer answer, const RunSummary& shown) {
@@ -105,14 +118,15 @@ ExitStatus StatusOfReplay(ReplayMode mode, const Recorded& recorded, ReplayAnswe
                           bool is_reproduced) {
   using enum ExitStatus;
   // By ReplayAnswer.
-  constexpr ExitStatus kOfOneRun[] = {kInvalid, kInvalid, kUnknown, kValid};
   constexpr ExitStatus kOfBisect[] = {kInvalid, kSkip, kSkip, kValid};
   if (mode == ReplayMode::kBisect) {
     const bool has_started = shown.reason != ToString(EndReason::kSetupFailed);
     return is_reproduced && has_started ? kOfBisect[static_cast<size_t>(answer)] : kSkip;
   }
   if (!is_reproduced) return kNotReproduced;
-  if (mode == ReplayMode::kOneRun) return kOfOneRun[static_cast<size_t>(answer)];
+  const Validity fix = VerdictOf({{.name = "fix", .state = StateOfFix(answer)}});
+  if (mode == ReplayMode::kOneRun)
+    return fix == Validity::kValid ? kValid : fix == Validity::kInvalid ? kInvalid : kUnknown;
   return IsAsExpected(recorded, answer, shown) || !MustHold(*recorded.expect, recorded.record) ? kValid : kDisagrees;
 }
 

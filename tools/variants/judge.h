@@ -1,11 +1,15 @@
 // Decides what the replay of a saved failure says about a changed program. A seed file, a directory of
 // them, a pack and --bisect all use it. One thread.
+//
+// A fix holds if no run of its replay has a failure, except one that another seed file has. A bisection asks only
+// whether a commit has the saved failure.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 
 #include "tools/base/exit_status.h"
+#include "tools/run/obligation.h"
 #include "tools/variants/variant_search.h"
 
 namespace gyre {
@@ -44,6 +48,9 @@ struct ReplayVerdict {
 // `run` is the result of `config`.
 ReplayVerdict JudgeChange(const Recorded& recorded, const RunConfig& config, ScenarioRun run,
                           const VariantSearchOptions& options);
+
+// The state of the obligation "fix".
+Obligation::State StateOfFix(ReplayAnswer answer);
 
 // `shown` is the result of ReplayVerdict::Applied. REQUIRES: recorded.expect.
 bool IsAsExpected(const Recorded& recorded, ReplayAnswer answer, const RunSummary& shown);

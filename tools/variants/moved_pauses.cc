@@ -50,11 +50,12 @@ void AddTexts(const RunConfig& config, const std::vector<SavedPause*>& pauses) {
 
 class PauseMover {
  public:
-  PauseMover(const RunRecord& recorded, const RunConfig& config, const FailureGate& failure, size_t max_runs,
-             Trials* trials, PauseSearch* result)
+  PauseMover(const RunRecord& recorded, const RunConfig& config, const FailureGate& failure, FailureFilter is_new,
+             size_t max_runs, Trials* trials, PauseSearch* result)
       : recorded_(recorded),
         config_(config),
         failure_(failure),
+        is_new_(is_new),
         max_runs_(max_runs),
         trials_(*trials),
         result_(*result) {
@@ -114,15 +115,22 @@ class PauseMover {
   void Try(const std::vector<RunConfig>& configs) {
     const uint64_t before = trials_.runs();
     const size_t count = std::min(configs.size(), max_runs_);
-    const auto fails = [&](const Trial& trial) {
+    std::optional<std::pair<size_t, RunSummary>> other;
+    std::optional<size_t> found;
+    const auto receive = [&](size_t i, const Trial& trial) {
       const std::vector<std::string>& tolerated = trial.summary.failed_tests.tolerated;
       result_.tolerated.insert(result_.tolerated.end(), tolerated.begin(), tolerated.end());
-      if (failure_.IsIn(trial.summary)) result_.summary = trial.summary;
-      return failure_.IsIn(trial.summary);
+      const bool fails = failure_.IsIn(trial.summary);
+      if (fails && i < found.value_or(count)) found = i, result_.summary = trial.summary;
+      if (!fails && (!other || i < other->first) && is_new_(trial.summary)) other = {i, trial.summary};
+      return fails;
     };
-    const std::optional<size_t> found = trials_.First(count, [&](size_t i) { return configs[i]; }, fails);
+    trials_.RunEach(count, [&](size_t i) { return configs[i]; }, {.describe = trials_.describe}, receive);
     result_.runs += found.has_value() ? *found + 1 : trials_.stopped() ? trials_.runs() - before : count;
     if (found.has_value()) result_.failing = configs[*found];
+    if (found.has_value() || !other.has_value()) return;
+    result_.other = configs[other->first];
+    result_.summary = other->second;
   }
 
   // Runs without pauses, and lists the visits to the files of the saved pauses.
@@ -195,6 +203,7 @@ class PauseMover {
   const RunRecord& recorded_;
   const RunConfig& config_;
   const FailureGate& failure_;
+  const FailureFilter is_new_;
   const size_t max_runs_;
   Trials& trials_;
   PauseSearch& result_;
@@ -236,13 +245,13 @@ MissedPauses PausesMissedBy(const RunRecord& recorded, const RunRecord& replayed
 }
 
 PauseSearch SearchMovedPauses(const RunRecord& recorded, const RunConfig& config, const FailureGate& failure,
-                              size_t max_runs, Trials* trials) {
+                              FailureFilter is_new, size_t max_runs, Trials* trials) {
   PauseSearch result;
   const auto is_wildcard = [](const Decision& each) { return each.kind == kPauseKind && each.key == kAnyKey; };
   const bool has_none = std::ranges::any_of(config.overrides, is_wildcard) &&
                         std::ranges::count(config.overrides, kPauseKind, &Decision::kind) == 1;
   if (!HasPauses(config) || has_none) return result;
-  PauseMover mover(recorded, config, failure, max_runs, trials, &result);
+  PauseMover mover(recorded, config, failure, is_new, max_runs, trials, &result);
   if (!recorded.pauses.empty()) mover.TryMovedPauses();
   if (recorded.pauses.empty() && HasNode(config, &NodeTraits::takes_aimed_pauses)) mover.TryLikelyPauses();
   if (result.failing.has_value() && HasNode(config, &NodeTraits::is_standalone)) mover.FindMargin();

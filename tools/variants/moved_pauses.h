@@ -35,13 +35,15 @@ MissedPauses PausesMissedBy(const RunRecord& recorded, const RunRecord& replayed
 struct PauseSearch {
   uint64_t runs = 0;
   std::optional<RunConfig> failing;
-  RunSummary summary;                    // of `failing`
+  std::optional<RunConfig> other;        // has a new failure; only without `failing`
+  RunSummary summary;                    // of `failing` or `other`
   std::string place = "a nearby place";  // of the pause of `failing`
   Duration delay;                        // the sum of the pauses of `failing`, if they were shortened
   std::vector<std::string> tolerated;    // as in TestList, of all runs
 };
+using FailureFilter = absl::FunctionRef<bool(const RunSummary& run)>;
 // Makes no run unless pauses decide the failure of `recorded`. `config` is its replay.
 PauseSearch SearchMovedPauses(const RunRecord& recorded, const RunConfig& config, const FailureGate& failure,
-                              size_t max_runs, Trials* trials);
+                              FailureFilter is_new, size_t max_runs, Trials* trials);
 
 }  // namespace gyre

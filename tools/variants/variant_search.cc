@@ -9,7 +9,6 @@
 
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
-#include "sim/clients/recovery.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/plural.h"
 #include "tools/run/cores.h"
@@ -24,6 +23,7 @@ namespace gyre {
 namespace {
 
 constexpr char kOriginalRun[] = "the run before shrinking";
+constexpr char kMovedPauseRun[] = "a run with a moved pause";
 
 // Seconds of runs for all files with a FixProof.
 constexpr double kWatchedVariantSeconds = 5;
@@ -63,12 +63,11 @@ std::vector<uint64_t> OrderOf(const SavedFailure& failure, size_t count) {
   return numbers;
 }
 
-// A suite has other flaky tests, and a scenario of a few operations says nothing about availability. The recovery
-// check draws new operations, which meet the other bugs of a program.
-bool IsDecisive(const VariantRun& different) {
-  const std::string& anomaly = different.summary.failure.anomaly;
-  return !HasUsersTest(different.config) && !different.summary.in_recovery && anomaly != "availability" &&
-         anomaly != kNoRecovery && anomaly != ToString(EndReason::kSetupFailed);
+// A scenario has a few operations, which may give a checker nothing to check, and say nothing about availability.
+// Fresh seeds have the whole load, so their verdicts always count.
+bool IsTooShortToTell(const RunSummary& variant) {
+  return variant.reason == ToString(EndReason::kCompleted) &&
+         (variant.valid == Validity::kUnknown || variant.failure.anomaly == "availability");
 }
 
 // Applies what a passing run says about failures that its runner tolerates (TestList::tolerated).
@@ -163,7 +162,7 @@ class FailureSearch {
       is_cut_short_ = runs.size() < size && (runs.empty() || !gate_.IsIn(runs.back().summary));
       next += runs.size();
       passes_ += Tally(std::move(runs));
-      if (search_.is_decisive) break;
+      if (search_.is_new) break;
     }
     error_.Update(trials->failure());
   }
@@ -179,12 +178,12 @@ class FailureSearch {
       has_missed_ = has_missed_ || !run.missed.empty();
       if (!run.unreached.empty()) unreached_ = run.unreached;
       if (run.passes && !is_original) ++search_.passed;
-      Add(run, gate_.Match(run.summary), IsDecisive(run) && !options_.is_known(run.summary));
+      const FailureMatch match = gate_.Match(run.summary);
+      if (is_command_ || match == FailureMatch::kSame || !IsTooShortToTell(run.summary)) Add(run, match);
     }
     return search_.passed - before;
   }
 
-  // The test may never combine faults like this, so only the saved failure counts.
   void RunOtherFaults() {
     std::vector<RunConfig> configs = WithOtherFaults(plain_.empty() ? config_ : plain_[0].config);
     configs.resize(std::min<size_t>(configs.size(), count_));
@@ -196,7 +195,9 @@ class FailureSearch {
     for (VariantRun& run : FreshSeeds().Run(configs, saved_.identity, {}, trials.get())) {
       ++search_.other_faults;
       run.name = "a variant with another kind of fault";
-      if (MatchOf(saved_.identity, run.summary, true) == FailureMatch::kSame && Repeats(run)) search_.same = run;
+      const FailureMatch match = MatchOf(saved_.identity, run.summary, true);
+      const bool has_problem = run.summary.valid != Validity::kValid && !IsTooShortToTell(run.summary);
+      if (has_problem || match == FailureMatch::kSame) Add(run, match);
     }
     error_.Update(trials->failure());
   }
@@ -226,27 +227,37 @@ class FailureSearch {
       run.name = is_fresh ? Concat("fresh seed ", ToString(SeedOf(run.config))) : kOriginalRun;
       search_.fresh += is_fresh ? 1 : 0;
       search_.fresh_passed += is_fresh && run.passes ? 1 : 0;
-      Add(run, MatchOf(saved_.identity, run.summary, true), false);
+      Add(run, MatchOf(saved_.identity, run.summary, true));
     }
     error_.Update(trials->failure());
   }
 
-  // Another failure decides only if `may_decide`, or if it is in the saved test.
-  void Add(const VariantRun& run, FailureMatch match, bool may_decide) {
-    const bool is_in_test = match == FailureMatch::kSameTest;
+  void Add(const VariantRun& run, FailureMatch match) {
     if (match == FailureMatch::kSame) {
       if (Repeats(run)) search_.same = run;
     } else if (run.summary.valid == Validity::kInvalid) {
-      const auto rank = std::pair(is_in_test, is_in_test || may_decide);
-      if (search_.different && rank <= std::pair(search_.is_in_saved_test, search_.is_decisive)) return;
-      if (!Repeats(run)) return;
-      search_.different = run;
-      std::tie(search_.is_in_saved_test, search_.is_decisive) = rank;
+      AddOtherFailure(run, match);
     } else if (run.summary.valid == Validity::kValid) {
       witness_.Add(run.successes);
       CheckTolerated(saved_.identity, run.summary.failed_tests.tolerated, &search_);
       if (!search_.passing.has_value()) search_.passing = run;
+    } else if (!search_.unknown.has_value() && !options_.is_for_bisect) {
+      search_.unknown = run;
     }
+  }
+
+  void AddOtherFailure(const VariantRun& run, FailureMatch match) {
+    // Many commits of a history have other bugs, and git cannot bisect if it must skip them all.
+    const std::string file = options_.is_for_bisect ? "" : options_.file_of(run.summary);
+    const auto rank =
+        std::pair(match == FailureMatch::kSameTest && file.empty(), !options_.is_for_bisect && file.empty());
+    const bool tells_more = !search_.different || rank > std::pair(search_.is_in_saved_test, search_.is_new);
+    const bool is_first_of_file = !file.empty() && !search_.known.contains(file);
+    if (!(tells_more || is_first_of_file) || !Repeats(run)) return;
+    if (is_first_of_file) search_.known.emplace(file, run);
+    if (!tells_more) return;
+    search_.different = run;
+    std::tie(search_.is_in_saved_test, search_.is_new) = rank;
   }
 
   // If the failure does not repeat as `gyre replay` would run it, gyre has no run to show.
@@ -280,7 +291,11 @@ class FailureSearch {
       return Concat(unreached_,
                     " refused every connection after its restart, so the test did not check the restarted node");
     }
-    return search_.passing.has_value() ? witness_.Missing() : "no other run was valid";
+    if (!search_.passing.has_value()) return "no other run was valid";
+    if (std::string missing = witness_.Missing(); !missing.empty() || options_.is_for_bisect) return missing;
+    if (const auto& run = search_.unknown) return Concat(run->name, " is unknown (", NameOf(run->summary.failure), ")");
+    const bool needs_fresh = !is_command_ && options_.has_fresh_seeds && !search_.uses_proof;
+    return needs_fresh && search_.fresh == 0 && !search_.different ? "no fresh seed finished in time" : "";
   }
 
   std::string WhyWeak() const {
@@ -331,18 +346,24 @@ VariantSearch SearchOnce(const Recorded& recorded, RunConfig config, const RunSu
   Trials trials(options.pool, DeadlineOf(kRunsToMovePauses, replay, options));
   trials.describe = options.describe;
   trials.progress = [&] { options.progress(trials.runs()); };
-  search.pauses = SearchMovedPauses(recorded.record, config, GateOf(*recorded.failure),
+  const auto is_new = [&](const RunSummary& run) {
+    return !options.is_for_bisect && run.valid == Validity::kInvalid && options.file_of(run).empty();
+  };
+  search.pauses = SearchMovedPauses(recorded.record, config, GateOf(*recorded.failure), is_new,
                                     uses_proof ? kWatchedPauses : SIZE_MAX, &trials);
   if (search.pauses.failing.has_value()) {
-    search.same = {
-        .summary = search.pauses.summary, .config = *search.pauses.failing, .name = "a run with a moved pause"};
+    search.same = {.summary = search.pauses.summary, .config = *search.pauses.failing, .name = kMovedPauseRun};
     return search;
+  }
+  if (search.pauses.other.has_value()) {
+    search.different = {.summary = search.pauses.summary, .config = *search.pauses.other, .name = kMovedPauseRun};
+    search.is_new = true;
   }
   CheckTolerated(recorded.failure->identity, search.pauses.tolerated, &search);
   config = WithScript(std::move(config));
   const VariantSearch before = search;
   const bool has_shared = FailureSearch(&config, &*recorded.failure, &replay, &options, &search).Run();
-  if (!has_shared || search.not_exercised.empty() || uses_proof) return search;
+  if (!has_shared || search.not_exercised.empty() || search.is_new || uses_proof) return search;
   // An inexact copy must not keep a real fix from passing.
   FreshSeeds own_seeds;
   VariantSearchOptions alone = options;
@@ -361,7 +382,7 @@ VariantSearch SearchVariants(const Recorded& recorded, const RunConfig& config, 
   if (recorded.failure->fixed && !options.is_for_proof && !options.count && !options.is_for_bisect) {
     VariantSearch search = SearchOnce(recorded, config, replay, options, true);
     // A few runs may miss an operation that still works.
-    if (search.not_exercised.empty()) return search;
+    if (search.not_exercised.empty() || search.is_new) return search;
   }
   return SearchOnce(recorded, config, replay, options, false);
 }

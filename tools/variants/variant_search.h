@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,8 +21,11 @@ struct VariantSearch {
   std::optional<VariantRun> same;       // has the saved failure
   std::optional<VariantRun> different;  // the most telling run that fails in another way
   bool is_in_saved_test = false;        // `different` fails in the saved test
-  bool is_decisive = false;             // `different` shows that the program is wrong in the saved scenario or test
-  std::optional<VariantRun> passing;    // the first one
+  bool is_new = false;                  // no seed file has the failure of `different`; never set for a bisection
+  std::optional<VariantRun> unknown;    // the first run whose unknown verdict leaves the fix unchecked
+  // The first run with each failure that another seed file has, by that file.
+  std::map<std::string, VariantRun> known;
+  std::optional<VariantRun> passing;  // the first one
   PauseSearch pauses;
   // Variants. Those of `gyre run` are fresh seeds as well.
   uint64_t tried = 0;
@@ -36,6 +40,11 @@ struct VariantSearch {
   // Clauses; empty if they do not apply.
   std::string not_exercised;  // why nothing is proven
   std::string doubt;          // why a pass is weak evidence
+
+  // Whether runs have exercised the saved failure, and none has it.
+  bool is_gone() const { return !same && passing && not_exercised.empty() && !is_in_saved_test; }
+  // The run that the user should look at, if there is one.
+  const std::optional<VariantRun>& problem() const { return same ? same : unknown && !is_new ? unknown : different; }
 };
 
 struct VariantSearchOptions {
@@ -53,8 +62,8 @@ struct VariantSearchOptions {
   // The original run, and that many fresh seeds.
   std::function<std::vector<RunConfig>(uint64_t count)> runs_of_test = nullptr;
   FreshSeeds* fresh_seeds = nullptr;  // borrowed
-  // Whether another seed file has the run's failure. Such a failure says nothing about this fix.
-  std::function<bool(const RunSummary& run)> is_known = [](const RunSummary&) { return false; };
+  // Another seed file that has the run's failure, or an empty string. Such a failure says nothing about this fix.
+  std::function<std::string(const RunSummary& run)> file_of = [](const RunSummary&) { return std::string(); };
 };
 
 // `config` is the replay of `recorded`, and `replay` its result. REQUIRES: recorded.failure.

@@ -35,6 +35,7 @@ void SweepList::ReadLine(std::string_view line, Known* known) {
   facts.workload = json->StringField("workload");
   facts.program = json->StringField("program");
   facts.settings = json->StringField("settings");
+  facts.version = json->StringField("version");
   facts.command = json->StringField("command");
   facts.varied = !json->StringField("varies").empty();
 }
@@ -47,6 +48,11 @@ void SweepList::AddSeed(const gyre::Json& outcome, Known* known) {
   if (seed == nullptr || state == std::end(kStates)) return;
   if (seed->is_int() ? seed->AsInt() < 0 : seed->kind() != gyre::Json::Kind::kUint) return;
   SweepFacts& facts = known->facts;
+  // Each summary covers all seeds before it. The records of older versions have no obligations.
+  if (const gyre::Json* listed = outcome.Field("exercised").Find("obligations")) {
+    facts.obligations = ObligationsFromJson(*listed).value_or(
+        Obligations{{.name = "record", .evidence = "The obligations in the sweep's record cannot be read."}});
+  }
   SweptSeed swept{seed->AsUint(), state->second, 0};
   if (swept.state != SeedState::kValid) {
     const std::string& kind = outcome.StringField("group");

@@ -1,21 +1,43 @@
 #include "tools/wire/decode.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "tools/secrets/masking.h"
 
 namespace gyre {
+namespace {
+
+// A response that began before its request was sent does not belong to that request. It is harmless only as the error
+// with which a server closes an idle connection.
+void CheckOrder(const Conversation& conversation, WireExchange* exchange) {
+  WireMessage& response = exchange->response;
+  if (!exchange->request.exists() || !response.exists()) return;
+  if (response.begin >= conversation.ServerBytesBefore(exchange->request.begin)) return;
+  if (response.end == conversation.server().size() && (response.is_error || response.head.starts_with("408"))) {
+    response = {};
+  } else {
+    exchange->is_undecoded = true;
+  }
+}
+
+}  // namespace
 
 DecodedConversation DecodeConversation(const Conversation& conversation) {
-  constexpr std::pair<std::string_view, std::vector<WireExchange> (*)(const Conversation&)> kDecoders[] = {
+  constexpr std::pair<std::string_view, DecodedConversation (*)(const Conversation&)> kDecoders[] = {
       {"http", DecodeHttp1},  {"http2", DecodeHttp2}, {"mysql", DecodeMysql}, {"postgresql", DecodePostgresql},
       {"redis", DecodeRedis}, {"tls", DecodeTls}};
+  DecodedConversation without_exchanges;
   for (const auto& [protocol, decode] : kDecoders) {
+    TakeNotedGap();
+    DecodedConversation decoded = decode(conversation);
+    if (decoded.exchanges.empty()) {
+      without_exchanges.gap = std::min(without_exchanges.gap, decoded.gap);
+      continue;
+    }
     WireExchanges exchanges;
-    for (WireExchange& exchange : decode(conversation)) {
-      // A response that began before its request was sent belongs to another request.
-      exchange.is_undecoded |= exchange.request.exists() && exchange.response.exists() &&
-                               exchange.response.begin < conversation.ServerBytesBefore(exchange.request.begin);
+    for (WireExchange& exchange : decoded.exchanges) {
+      CheckOrder(conversation, &exchange);
       for (WireMessage* message : {&exchange.request, &exchange.response}) {
         if (UnmaskedDecoding::is_active()) continue;
         message->has_credentials |= MaskCredentials(&message->head, &message->masked_values);
@@ -23,9 +45,10 @@ DecodedConversation DecodeConversation(const Conversation& conversation) {
       }
       exchanges.Add(std::move(exchange));
     }
-    if (std::vector<WireExchange> all = exchanges.Take(); !all.empty()) return {protocol, std::move(all)};
+    DecodedConversation checked = exchanges.Take(true);
+    return {protocol, std::move(checked.exchanges), std::max({decoded.gap, checked.gap, TakeNotedGap()})};
   }
-  return {};
+  return without_exchanges;
 }
 
 }  // namespace gyre

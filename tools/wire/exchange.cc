@@ -27,6 +27,10 @@ UnmaskedDecoding::UnmaskedDecoding() { is_decoding_unmasked = true; }
 UnmaskedDecoding::~UnmaskedDecoding() { is_decoding_unmasked = false; }
 bool UnmaskedDecoding::is_active() { return is_decoding_unmasked; }
 
+static thread_local WireGap noted_gap = WireGap::kNone;
+void NoteGap(WireGap gap) { noted_gap = std::max(noted_gap, gap); }
+WireGap TakeNotedGap() { return std::exchange(noted_gap, WireGap::kNone); }
+
 void WireMessage::MaskStatement() {
   if (!is_decoding_unmasked) has_credentials |= MaskSqlLiterals(&head, &masked_values);
 }
@@ -43,8 +47,17 @@ void WireExchanges::Add(WireExchange exchange) {
   for (const WireMessage* message : {&exchange.request, &exchange.response}) {
     bytes_ += message->head.size() + message->body.size();
   }
-  exchange.is_undecoded |= all_.size() + 1 == kMaxWireMessages || bytes_ >= kMaxWireOutput;
+  if (all_.size() + 1 == kMaxWireMessages || bytes_ >= kMaxWireOutput) {
+    exchange.is_undecoded = true;
+    NoteGap(WireGap::kTooMuch);
+  }
   all_.push_back(std::move(exchange));
+}
+
+DecodedConversation WireExchanges::Take(bool is_whole) {
+  if (!is_whole && all_.empty()) return {};
+  const WireGap gap = is_whole && !is_full() ? WireGap::kNone : WireGap::kUndecoded;
+  return {.exchanges = std::move(all_), .gap = gap};
 }
 
 void WireExchanges::StopAt(size_t offset, const Conversation& conversation) {
@@ -58,6 +71,7 @@ void AppendPart(std::string_view separator, std::string_view part, std::string* 
   if (text->size() <= kMaxWireText) return;
   text->resize(kMaxWireText);
   text->append("... (truncated)");
+  NoteGap(WireGap::kCut);
 }
 
 void AppendValue(std::string_view name, std::string_view value, std::string* text, WireMessage* message) {
@@ -73,6 +87,7 @@ bool IsPlainText(std::string_view bytes) {
 std::string BytesText(std::string_view bytes) {
   constexpr size_t kMaxHexBytes = 16;
   if (bytes.size() <= kMaxHexBytes) return Concat("0x", absl::BytesToHexString(ToAbsl(bytes)));
+  NoteGap(WireGap::kBinary);
   return Concat("(", bytes.size(), " bytes)");
 }
 

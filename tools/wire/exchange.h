@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "tools/wire/wire_gap.h"
+
 namespace gyre {
 
 // These limits bound the memory that a decoder needs in addition to its input.
@@ -72,6 +74,16 @@ struct WireExchange {
   WireMessage cancel = {};    // with which the client gave up this request alone, as in HTTP/2
 };
 
+struct DecodedConversation {
+  std::string_view protocol = {};  // "http", "http2", "mysql", "postgresql", "redis" or "tls"; empty without exchanges
+  std::vector<WireExchange> exchanges = {};
+  WireGap gap = WireGap::kUnknownProtocol;  // until a decoder has accounted for all bytes
+};
+
+// Code that leaves content out of a text calls NoteGap. TakeNotedGap returns this thread's gap since its last call.
+void NoteGap(WireGap gap);
+WireGap TakeNotedGap();
+
 // The exchanges of one connection. The list ends with its first undecoded exchange, and adds one at the limits above.
 class WireExchanges {
  public:
@@ -79,7 +91,8 @@ class WireExchanges {
   // Marks the client's bytes from `offset` on as undecoded, if there are any.
   void StopAt(size_t offset, const Conversation& conversation);
   bool is_full() const { return !all_.empty() && all_.back().is_undecoded; }
-  std::vector<WireExchange> Take() { return std::move(all_); }
+  // `is_whole`: the decoder has read both streams to their ends. A stream may end in the middle of a message.
+  DecodedConversation Take(bool is_whole);
 
  private:
   std::vector<WireExchange> all_;

@@ -1,6 +1,7 @@
 #include "tools/wire/grpc.h"
 
 #include <optional>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/strings/numbers.h"
@@ -29,10 +30,15 @@ uint64_t ReadVarint(WireReader* reader) {
 
 std::optional<std::string> ProtobufText(std::string_view bytes, int depth);
 
+std::string ProtobufOrBytes(std::string_view bytes, int depth) {
+  std::optional<std::string> text = ProtobufText(bytes, depth);
+  return text.has_value() ? *std::move(text) : TextOrSize(bytes);
+}
+
 // A string, a nested message and binary data have the same wire type. The tag of field 1 is a line feed.
 std::string ProtobufBytesText(std::string_view bytes, int depth) {
   if (IsPlainText(bytes) && !bytes.starts_with('\n')) return Concat("\"", TextOrSize(bytes), "\"");
-  return ProtobufText(bytes, depth).value_or(TextOrSize(bytes));
+  return ProtobufOrBytes(bytes, depth);
 }
 
 std::optional<std::string> ProtobufText(std::string_view bytes, int depth) {
@@ -72,7 +78,8 @@ std::string GrpcMessagesText(std::string_view bytes) {
     const bool is_compressed = reader.Byte() != 0;
     const std::string_view message = reader.Take(reader.BigEndian(4));
     if (!reader.ok()) break;
-    AppendPart("\n", (is_compressed ? std::nullopt : ProtobufText(message, 0)).value_or(TextOrSize(message)), &text);
+    if (is_compressed) NoteGap(WireGap::kCompressed);
+    AppendPart("\n", is_compressed ? TextOrSize(message) : ProtobufOrBytes(message, 0), &text);
   }
   return text;
 }

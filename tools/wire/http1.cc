@@ -34,9 +34,10 @@ class Http1Parser {
     message_.begin = begin;
     message_.end =
         error == HPE_OK ? stream.size() : static_cast<size_t>(llhttp_get_error_pos(&parser_) - stream.data());
-    if (!has_headers_) return WireMessage{.begin = begin, .end = message_.end, .is_complete = false};
     // Any line such as "GET /key" is a request of HTTP/0.9.
-    if (parser_.http_major != 1) return std::nullopt;
+    const bool has_line = stream.find('\n', stream.find_first_not_of("\r\n", begin)) != std::string_view::npos;
+    if (has_line && parser_.http_major != 1) return std::nullopt;
+    if (!has_headers_) return WireMessage{.begin = begin, .end = message_.end, .is_complete = false};
     // A body without a length ends with the connection.
     if (!message_.is_complete) llhttp_finish(&parser_);
     const bool is_request = parser_.type == HTTP_REQUEST;
@@ -114,21 +115,25 @@ bool ReadHttp1Response(std::string_view stream, size_t* at, WireExchange* exchan
 
 }  // namespace
 
-std::vector<WireExchange> DecodeHttp1(const Conversation& conversation) {
+DecodedConversation DecodeHttp1(const Conversation& conversation) {
   WireExchanges exchanges;
   size_t client = 0;
   size_t server = 0;
-  for (bool is_http = true; is_http && client < conversation.client().size() && !exchanges.is_full();) {
+  bool is_http = true;
+  while (is_http && client < conversation.client().size() && !exchanges.is_full()) {
     std::optional<WireMessage> request = Http1Parser(HTTP_REQUEST).Parse(conversation.client(), client);
-    if (!request.has_value() || request->head.empty()) break;
+    if (!request.has_value()) break;
     client = request->end;
+    if (request->head.empty()) break;
     WireExchange exchange{*std::move(request)};
     is_http = ReadHttp1Response(conversation.server(), &server, &exchange);
     exchanges.Add(std::move(exchange));
   }
-  // Some clients send an empty line after a body.
-  if (client > 0) exchanges.StopAt(conversation.client().find_first_not_of("\r\n", client), conversation);
-  return exchanges.Take();
+  if (client > 0) exchanges.StopAt(client, conversation);
+  if (client < conversation.client().size()) return exchanges.Take(false);
+  // A server may reject a connection that is idle, or that has only a part of a request.
+  if (WireExchange unasked; is_http) ReadHttp1Response(conversation.server(), &server, &unasked);
+  return exchanges.Take(server == conversation.server().size());
 }
 
 }  // namespace gyre

@@ -149,14 +149,21 @@ WireMessage MessageOfHalf(const Http2Half& half, bool is_login) {
 
 }  // namespace
 
-std::vector<WireExchange> DecodeHttp2(const Conversation& conversation) {
-  if (!conversation.client().starts_with(NGHTTP2_CLIENT_MAGIC)) return {};
+DecodedConversation DecodeHttp2(const Conversation& conversation) {
+  // A server may send its settings before the client sends anything.
+  WireReader first(conversation.server());
+  first.Take(3);
+  const bool is_greeting = conversation.client().empty() && first.Byte() == NGHTTP2_SETTINGS && first.BigEndian(5) == 0;
+  if (!is_greeting && !conversation.client().starts_with(NGHTTP2_CLIENT_MAGIC)) return {};
   Http2Reader client;
   Http2Reader server;
   std::map<uint64_t, Http2Half> responses = server.Read(conversation.server(), 0);
   WireExchanges exchanges;
+  bool is_whole = server.stop() == SIZE_MAX;
   for (const auto& [id, request] : client.Read(conversation.client(), NGHTTP2_CLIENT_MAGIC_LEN)) {
-    if (!request.message.exists() || request.message.head.empty()) continue;
+    if (!request.message.exists()) continue;
+    is_whole &= !request.message.head.empty();
+    if (request.message.head.empty()) continue;
     const bool is_login = request.is_grpc && IsLoginMethod(request.path);
     const Http2Half& answer = responses[id];
     WireMessage response = MessageOfHalf(answer, is_login);
@@ -170,7 +177,7 @@ std::vector<WireExchange> DecodeHttp2(const Conversation& conversation) {
     exchanges.Add({MessageOfHalf(request, is_login), std::move(response), false, is_undecoded, request.reset});
   }
   exchanges.StopAt(client.stop(), conversation);
-  return exchanges.Take();
+  return exchanges.Take(is_whole);
 }
 
 }  // namespace gyre

@@ -15,7 +15,7 @@
 namespace gyre {
 namespace {
 
-constexpr uint64_t kMysqlCompress = 1 << 5;
+constexpr uint64_t kMysqlCompress = 1 << 5 | 1 << 26;  // zlib or zstd
 constexpr uint64_t kMysqlProtocol41 = 1 << 9;
 constexpr uint64_t kMysqlSsl = 1 << 11;
 constexpr uint64_t kMysqlDeprecateEof = 1 << 24;
@@ -180,6 +180,7 @@ bool ReadMysqlStatus(WireReader packet, WireMessage* response, uint64_t* status)
 WireReader ReadMysqlResult(WireReader* reply) {
   WireReader packet = ReadMysqlPacket(reply);
   while (packet.rest().starts_with("\xff\xff\xff") || packet.rest().starts_with('\xfb')) {
+    if (packet.rest().starts_with('\xfb')) NoteGap(WireGap::kSkipped);
     packet = ReadMysqlPacket(reply);
   }
   return packet;
@@ -205,6 +206,7 @@ class MysqlSession {
     MysqlStatement* statement = &unprepared;
     if (command == kComQuery) {
       const bool has_attributes = (capabilities_ & kMysqlQueryAttributes) != 0 && packet.LittleEndian(2) != 0x100;
+      if (has_attributes) NoteGap(WireGap::kSkipped);
       AppendPart("", has_attributes ? "query with attributes" : packet.rest(), &request.head);
     } else if (command == kComPrepare || command == kComInitDb) {
       request.head = command == kComPrepare ? "prepare" : "USE";
@@ -212,6 +214,7 @@ class MysqlSession {
     } else if (command == kComExecute || command == kComFetch) {
       statement = &statements_[packet.LittleEndian(4)];
       request.head = command == kComFetch ? "fetch" : "";
+      if (statement->text.empty()) NoteGap(WireGap::kSkipped);
       AppendPart(" ", statement->text.empty() ? "execute" : statement->text, &request.head);
       if (command == kComExecute && statement->parameter_count > 0) {
         request.body = Concat("(", ReadParameters(packet, statement, &request), ")");
@@ -219,20 +222,25 @@ class MysqlSession {
     } else {
       request.head = command == kComPing ? "ping" : Concat("command ", int{command});
       request.has_credentials = command == kComChangeUser;
+      // A shorter argument is an option, or the ID of a statement.
+      if (command != kComChangeUser && packet.rest().size() > 4) NoteGap(WireGap::kSkipped);
     }
     request.MaskStatement();
     if (command == kComFetch) {
       ReadRows(&reply, true, *statement, &response);
     } else if (command == kComQuery || command == kComExecute) {
       ReadResults(&reply, command == kComExecute, statement, &response);
-      // The rest is the response to a command that the client has pipelined.
-      exchange->is_undecoded = reply.has_more();
+      // The rest is the error with which the server closes the connection, or the response to a pipelined command.
+      WireReader rest = reply;
+      const bool is_error = ReadMysqlPacket(&rest).rest().starts_with('\xff');
+      exchange->is_undecoded = reply.has_more() && rest.ok() && (!is_error || rest.has_more());
     } else if (const WireReader first = ReadMysqlPacket(&reply);
                command == kComPrepare && first.rest().starts_with('\0')) {
       Prepare(packet.rest(), first, &reply);
       response.head = "OK";
     } else if (uint64_t status = 0; !ReadMysqlStatus(first, &response, &status) && reply.ok()) {
       response.head = Concat("(", response.end - response.begin, " bytes)");
+      if (command != kComChangeUser && !first.rest().starts_with('\xfe')) NoteGap(WireGap::kSkipped);
     }
     response.is_complete = reply.ok();
   }
@@ -352,18 +360,26 @@ uint64_t ReadMysqlHandshake(WireReader greeting, WireReader* login) {
 
 }  // namespace
 
-std::vector<WireExchange> DecodeMysql(const Conversation& conversation) {
+DecodedConversation DecodeMysql(const Conversation& conversation) {
   WireReader client(conversation.client());
   WireReader greeting(conversation.server().substr(0, conversation.ServerBytesBefore(0)));
   WireReader packet = ReadMysqlCommand(&client);
-  const uint64_t capabilities = ReadMysqlHandshake(ReadMysqlPacket(&greeting), &packet);
-  if ((capabilities & (kMysqlProtocol41 | kMysqlSsl | kMysqlCompress)) != kMysqlProtocol41) return {};
-  MysqlSession session(capabilities);
+  const WireReader first = ReadMysqlPacket(&greeting);
   WireExchanges exchanges;
+  // The server starts with its version, or with an error.
+  if (conversation.client().empty()) return exchanges.Take(first.rest().find_first_of("\n\xff") == 0);
+  const uint64_t capabilities = ReadMysqlHandshake(first, &packet);
+  if ((capabilities & kMysqlProtocol41) == 0) return {};
+  if ((capabilities & kMysqlSsl) != 0) return {.gap = WireGap::kEncrypted};
+  if ((capabilities & kMysqlCompress) != 0) return {.gap = WireGap::kCompressed};
+  MysqlSession session(capabilities);
   for (size_t begin = 0; client.ok() && !exchanges.is_full();
        begin = client.offset(), packet = ReadMysqlCommand(&client)) {
+    // After a timeout, a client may quit before the response comes.
+    const bool quits = client.rest() == std::string_view("\1\0\0\0\1", 5);
+    const size_t next = quits ? conversation.client().size() : client.offset();
     WireExchange exchange{{begin, client.offset()},
-                          {conversation.ServerBytesBefore(begin), conversation.ServerBytesBefore(client.offset())}};
+                          {conversation.ServerBytesBefore(begin), conversation.ServerBytesBefore(next)}};
     WireMessage& response = exchange.response;
     WireReader reply(conversation.server().substr(response.begin, response.end - response.begin));
     const uint8_t command = WireReader(packet).Byte();
@@ -381,7 +397,8 @@ std::vector<WireExchange> DecodeMysql(const Conversation& conversation) {
     }
     exchanges.Add(std::move(exchange));
   }
-  return exchanges.Take();
+  // `packet` has content if the stream ends in a packet that continues it.
+  return exchanges.Take(!packet.has_more());
 }
 
 }  // namespace gyre

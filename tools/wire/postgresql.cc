@@ -19,6 +19,7 @@
 namespace gyre {
 namespace {
 
+constexpr uint64_t kPgCancelRequest = 80877102;
 constexpr uint64_t kPgSslRequest = 80877103;
 constexpr uint64_t kPgGssRequest = 80877104;
 
@@ -142,7 +143,7 @@ class PgSession {
   PgSession(const Conversation& conversation, WireReader client, WireReader server)
       : conversation_(conversation), client_(client), server_(server) {}
 
-  std::vector<WireExchange> Decode(WireMessage login) {
+  DecodedConversation Decode(WireMessage login) {
     exchange_.request = std::move(login);
     while (client_.rest().starts_with('p') && ReadPgFrame(&client_).type != 0) exchange_.request.end = client_.offset();
     ReadResponse(kPgLogin);
@@ -150,7 +151,7 @@ class PgSession {
     while (client_.has_more() && !is_lost_ && !exchanges_.is_full() && !is_replicating_) {
       const size_t begin = client_.offset();
       const PgFrame frame = ReadPgFrame(&client_);
-      if (frame.type == 'X') break;
+      if (frame.type == 'X' || (!client_.ok() && IsPgOneOf(conversation_.client()[begin], "BCDEFHPQSXcdf"))) break;
       if (IsPgOneOf(frame.type, "cdf")) continue;  // the rest of a COPY that has failed
       const auto* rule = std::ranges::find(kPgRules, frame.type, &PgRule::request);
       if (rule == std::end(kPgRules) || statements_.size() + portals_.size() > kMaxWireMessages) {
@@ -163,7 +164,9 @@ class PgSession {
       Step(*rule, frame.content);
     }
     EndExchange();
-    return exchanges_.Take();
+    // These messages belong to no request. An error among them closes the connection.
+    while (server_.has_more() && IsPgOneOf(server_.rest()[0], "AENSZ")) ReadPgFrame(&server_);
+    return exchanges_.Take(!client_.has_more() && !server_.has_more());
   }
 
  private:
@@ -184,7 +187,10 @@ class PgSession {
       is_binary_ = portal.is_binary;
     }
     if (rule.request == 'E' && request.head.empty()) AppendPart("", statement_->text, &request.head);
-    if (rule.request == 'F') request.head = "function call";
+    if (rule.request == 'F') {
+      request.head = "function call";
+      NoteGap(WireGap::kSkipped);
+    }
     if (!has_failed_ && !rule.last.empty()) ReadResponse(rule);
     if (IsPgOneOf(rule.request, "FHQS")) EndExchange();
   }
@@ -233,6 +239,7 @@ class PgSession {
     response.has_credentials |= frame.type == 'R';
     is_replicating_ |= frame.type == 'W';
     if (frame.type == 'C') AppendPart("; ", frame.content.CString(), &response.head);
+    if (IsPgOneOf(frame.type, "GHW")) NoteGap(WireGap::kSkipped);
     if (frame.type == 'G') SkipCopyData();
     if (frame.type == 't') statement_->parameters = ReadPgTypes(frame.content, statement_->text);
     if (frame.type == 'T') {
@@ -300,14 +307,22 @@ class PgSession {
 
 }  // namespace
 
-std::vector<WireExchange> DecodePostgresql(const Conversation& conversation) {
+DecodedConversation DecodePostgresql(const Conversation& conversation) {
   WireReader client(conversation.client());
   WireReader server(conversation.server());
   WireReader startup(client.Take(client.BigEndian(4) - 4));
   uint64_t version = startup.BigEndian(4);
-  while ((version == kPgSslRequest || version == kPgGssRequest) && server.Byte() == 'N') {
+  WireExchanges exchanges;
+  while (version == kPgSslRequest || version == kPgGssRequest) {
+    if (!client.has_more()) return exchanges.Take(true);
+    if (server.Byte() != 'N') return {.gap = WireGap::kEncrypted};
     startup = WireReader(client.Take(client.BigEndian(4) - 4));
     version = startup.BigEndian(4);
+    if (!client.ok()) return exchanges.Take(!server.has_more());
+  }
+  if (version == kPgCancelRequest) {
+    exchanges.Add({.request = {.end = client.offset(), .head = "cancel", .has_credentials = true}, .is_one_way = true});
+    return exchanges.Take(!client.has_more() && !server.has_more());
   }
   if (version >> 16 != 3) return {};
   WireMessage login{.end = client.offset(), .has_credentials = true};

@@ -75,6 +75,7 @@ bool ReadRespSnapshot(WireReader* reader, WireMessage* message) {
   } else if (line.starts_with('$') && absl::SimpleAtoi(ToAbsl(line.substr(1)), &size)) {
     reader->Take(size);
   }
+  NoteGap(WireGap::kBinary);
   message->head = Concat("snapshot (", size, " bytes)");
   return reader->ok();
 }
@@ -119,14 +120,15 @@ class RedisSession {
   explicit RedisSession(const Conversation& conversation)
       : conversation_(conversation), client_(conversation.client()), server_(conversation.server()) {}
 
-  std::vector<WireExchange> Decode() {
+  DecodedConversation Decode() {
     ReadReply();
     while (client_.has_more() && !exchanges_.is_full()) {
       WireMessage request{client_.offset()};
       std::string_view last;
       if (!client_.rest().starts_with('*') || !ReadRespValue(&client_, 0, &last, &request)) {
-        if (request.begin == 0) return {};
-        exchanges_.StopAt(request.begin, conversation_);
+        const bool is_cut = !client_.ok() && conversation_.client().find(kRespLineEnd) != std::string_view::npos;
+        if (!is_cut && request.begin == 0) return {};
+        if (!is_cut) exchanges_.StopAt(request.begin, conversation_);
         break;
       }
       request.end = client_.offset();
@@ -134,7 +136,7 @@ class RedisSession {
       Answer({std::move(request)});
     }
     AddPushes({conversation_.client().size()});
-    return exchanges_.Take();
+    return exchanges_.Take(!reply_.exists() || (!reply_.is_complete && !is_malformed_));
   }
 
  private:
@@ -249,8 +251,9 @@ class RedisSession {
 
 }  // namespace
 
-std::vector<WireExchange> DecodeRedis(const Conversation& conversation) {
-  if (!conversation.client().starts_with('*')) return {};
+DecodedConversation DecodeRedis(const Conversation& conversation) {
+  const bool is_rejected = conversation.client().empty() && conversation.server().starts_with("-ERR ");
+  if (!is_rejected && !conversation.client().starts_with('*')) return {};
   return RedisSession(conversation).Decode();
 }
 

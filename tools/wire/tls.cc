@@ -1,12 +1,15 @@
 // TLS is not decrypted. Its record headers still show when a request was sent and when the response came, which links a
 // client to the calls that a proxy makes for it.
+#include <utility>
+#include <vector>
+
 #include "sim/base/concat.h"
 #include "tools/wire/decode.h"
 #include "tools/wire/wire_reader.h"
 
 namespace gyre {
 
-std::vector<WireExchange> DecodeTls(const Conversation& conversation) {
+DecodedConversation DecodeTls(const Conversation& conversation) {
   constexpr uint8_t kHandshake = 22;
   constexpr uint8_t kApplicationData = 23;
   constexpr size_t kAlertSize = 19;  // TLS 1.3 sends close_notify as application data
@@ -27,7 +30,7 @@ std::vector<WireExchange> DecodeTls(const Conversation& conversation) {
     response = {conversation.ServerBytesBefore(request.end - 1), conversation.ServerBytesBefore(request.end)};
     response.head = Concat(response.end - response.begin, " B");
   }
-  return exchanges;
+  return {.exchanges = std::move(exchanges), .gap = WireGap::kEncrypted};
 }
 
 }  // namespace gyre

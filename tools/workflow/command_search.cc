@@ -90,10 +90,8 @@ class CommandRuns {
       return CommandRuns(config_, options_, console_, false).RunAll();
     }
     console_.Print(suite_.IgnoredText());
-    if (status.ok() && *status == ExitStatus::kValid) {
-      const SweepLabels& labels = report_.coverage().labels();
-      console_.Print(labels.Text() + (labels.Warning().empty() ? "" : Concat("\nWarning: ", labels.Warning(), "\n")));
-    }
+    const bool has_passed = status.ok() && *status == ExitStatus::kValid;
+    if (has_passed) console_.Print(report_.coverage().labels().Text() + report_.UncheckedText());
     if (docker_.has_value()) console_.Print(DockerNotes(config_, *docker_, report_.status() == ExitStatus::kValid));
     if (const absl::Status written = ReportLines(lines_, config_, options_.coverage, console_); !written.ok()) {
       return written;
@@ -103,6 +101,9 @@ class CommandRuns {
     if (options_.json && last_.has_value()) {
       Json result = ToJson(*last_);
       if (!options_.seed) {
+        result.Set("obligations", ToJson(report_.obligations()));
+        if (has_passed)
+          result.Set("valid", ToJson(report_.status() == ExitStatus::kValid ? Validity::kValid : Validity::kUnknown));
         result.Set("failures", suite_.ToJson());
         result.Set("seeds_tried", suite_.seeds());
         result.Set("out_of_time", is_out_of_time_);
@@ -110,11 +111,12 @@ class CommandRuns {
       console_.PrintLines(Concat(result.Dump(), "\n"));
     }
     if (!options_.report.junit.empty()) {
+      const bool lists_tests = options_.keep_going && !(has_passed && report_.status() == ExitStatus::kUnknown);
       const absl::Status written =
-          WriteFileAtomically(options_.report.junit, options_.keep_going ? suite_.JUnit(name) : report_.JUnit(name));
+          WriteFileAtomically(options_.report.junit, lists_tests ? suite_.JUnit(name) : report_.JUnit(name));
       if (!written.ok()) return written;
     }
-    return Interrupted() ? ExitStatus::kInterrupted : *status;
+    return Interrupted() ? ExitStatus::kInterrupted : has_passed ? report_.status() : *status;
   }
 
  private:
@@ -132,7 +134,10 @@ class CommandRuns {
     const std::string sorted = suite_.TextOfSeed(summary.seed);
     report_.Add(
         {summary.seed, status, summary, sorted.empty() ? summary.text : sorted, again, again, "", false, kRules, {}});
-    if (status == report_.status()) last_ = summary;
+    if (!last_.has_value() || Worst(status, last_status_) == status) {
+      last_ = summary;
+      last_status_ = status;
+    }
     last_->unpaused = report_.unpaused();
     if (!summary.docker.has_value()) return;
     if (!docker_.has_value()) docker_.emplace();
@@ -178,11 +183,11 @@ class CommandRuns {
   // Reports and counts the run as unknown if only gyre's breakpoints make it fail.
   bool IsOwnFault(RunSummary run) {
     if (run.valid != Validity::kInvalid || !FailsOnlyWithBreakpoints(aimer_.ConfigOf(run.seed))) return false;
-    run.valid = Validity::kUnknown;
     run.failure = {"breakpoints"};
-    run.text = Concat("Seed ", run.seed,
-                      " fails only with gyre's line breakpoints, even if no thread pauses. This is not a bug in the "
-                      "program. To test without breakpoints, add --sources none.");
+    MakeUnknown(Concat("Seed ", run.seed,
+                       " fails only with gyre's line breakpoints, even if no thread pauses. This is not a bug in the "
+                       "program. To test without breakpoints, add --sources none."),
+                &run);
     console_.Print(Concat(run.text, "\n"));
     Count(run, ExitStatus::kUnknown);
     return true;
@@ -199,8 +204,10 @@ class CommandRuns {
     if (lines_.has_breakpoints && IsOwnFault(run->record.result)) return ExitStatus::kUnknown;
     const bool skips_all = run->status == ExitStatus::kValid && SkipsAllTests(run->record.result);
     if (skips_all) console_.Print(Concat(kAllSkipped, "\n"));
+    RunSummary summary = run->record.result;
+    if (skips_all) MakeUnknown(kAllSkipped, &summary);
     const ExitStatus status = skips_all ? ExitStatus::kUnknown : run->status;
-    Count(run->record.result, status);
+    Count(summary, status);
     if (run->result.valid != Validity::kInvalid) return status;
     const std::string& stored = run->record.result.store;
     const std::string why = Concat(" Why:  ", ProgramName(), " bisect", RunArgument(options_.place.store, stored));
@@ -259,7 +266,7 @@ class CommandRuns {
       unproven = kAllSkipped;
     for (auto [seed, run] : *runs) {
       if (!suite_.Accepts(run)) continue;
-      if (!unproven.empty()) run.text = unproven;
+      if (!unproven.empty()) MakeUnknown(unproven, &run);
       Count(run, unproven.empty() ? ExitStatus::kValid : ExitStatus::kUnknown);
       if (leaky == nullptr && !run.leak.empty()) leaky = &runs->at(seed);
     }
@@ -299,9 +306,8 @@ class CommandRuns {
       if (each.kind != FailureClass::kSimulation) {
         run->second = is_told ? told->first : each.first;
       } else if (is_new) {
-        run->second.valid = Validity::kUnknown;
         run->second.failure = {"virtual-time"};
-        if (!each.why.empty()) run->second.text = each.why;
+        MakeUnknown(each.why.empty() ? each.first.text : each.why, &run->second);
       }
     }
     for (const auto& [seed, run] : seeds) Count(run, StatusOf(run));
@@ -393,10 +399,11 @@ class CommandRuns {
   const bool may_share_;  // seeds may continue from a snapshot
   bool has_shared_ = false;
   bool is_out_of_time_ = false;
-  SweepReport report_{true};
+  SweepReport report_{true, options_.seed ? SweepReport::Scope::kSingleRuns : SweepReport::Scope::kSweep};
   SuiteReport suite_{options_.ignore, options_.match};
   LineReport lines_{!options_.coverage.empty()};
-  std::optional<RunSummary> last_;
+  std::optional<RunSummary> last_;  // of the seeds with the worst status
+  ExitStatus last_status_ = ExitStatus::kValid;
   std::optional<DockerUse> docker_;  // of all counted seeds
 };
 

@@ -47,6 +47,12 @@ KnownFailures KnownFailures::Of(const RunConfig& test, const JobOptions& pool, c
     if (!GateOf(*seed.recorded.failure).IsIn(trial.summary)) continue;
     known.failures_.emplace_back(path, trial.summary.failure);
   }
+  for (const auto& [number, trial] : runs) {
+    const auto& [path, seed] = seeds[number];
+    const RunSummary& run = trial.summary;
+    if (run.valid != Validity::kInvalid || GateOf(*seed.recorded.failure).IsIn(run)) continue;
+    if (known.FileOf(run).empty()) known.others_.emplace_back(path, run.failure);
+  }
   return known;
 }
 

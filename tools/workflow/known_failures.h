@@ -22,9 +22,12 @@ class KnownFailures {
   // The seed file that has the run's failure, or an empty string.
   std::string FileOf(const RunSummary& run) const;
   std::vector<std::string> files() const;
+  // The files whose scenario now has a failure that no file has, each with that failure.
+  const std::vector<std::pair<std::string, Failure>>& others() const { return others_; }
 
  private:
   std::vector<std::pair<std::string, Failure>> failures_;
+  std::vector<std::pair<std::string, Failure>> others_;
 };
 
 }  // namespace gyre

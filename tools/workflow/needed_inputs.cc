@@ -121,6 +121,7 @@ std::vector<std::string> KeepNeeded(const std::vector<PrivateVariable>& variable
 
 void RemoveOutput(RunSummary* summary) {
   summary->leak = summary->leak.empty() ? "" : "withheld";
+  summary->obligations.clear();
   if (summary->docker.has_value()) summary->docker->notes.clear();
   if (summary->failure.anomaly.empty()) return;
   summary->failure = WithoutOutput(std::move(summary->failure));

@@ -55,12 +55,15 @@ FixResult RecordFix(const std::string& path, const std::string& story, VariantSe
       JudgeRecorded(path, seed->recorded, seed->config, replay->scenario, options, {}, console);
   if (Interrupted()) return {.error = absl::CancelledError()};
   SavedFailure failure = *seed->recorded.failure;
+  const bool is_other = verdict.search && !verdict.search->same && verdict.search->problem().has_value();
+  const std::string store = is_other ? StoreVariant(verdict.search->problem()->config) : "";
   FixResult result = {.evidence = DescribeOtherFailure(failure, replay->scenario.summary) +
-                                  DescribeVerdict(verdict, failure, seed->config, "", true)};
+                                  DescribeVerdict(verdict, failure, seed->config, store, true)};
   const bool is_only_in_test = verdict.search && verdict.search->other_faults + verdict.search->fresh > 0;
   if (verdict.answer == ReplayAnswer::kStillFails && !is_only_in_test) return result;
   if (verdict.answer != ReplayAnswer::kPasses || !verdict.search.has_value()) {
-    const bool may_be_renamed = !failure.identity.test.empty() && verdict.answer != ReplayAnswer::kStillFails;
+    const bool may_be_renamed = !failure.identity.test.empty() && verdict.answer != ReplayAnswer::kStillFails &&
+                                !(verdict.search && verdict.search->is_gone());
     result.error =
         absl::AbortedError(Concat(EscapeForTerminal(path), " is unchanged, because its replay does not pass.",
                                   may_be_renamed ? " If the test has a new name, add --rename OLD=NEW." : ""));

@@ -1,6 +1,5 @@
 #include "tools/workflow/replay.h"
 
-#include <algorithm>
 #include <filesystem>
 #include <utility>
 
@@ -14,21 +13,24 @@
 #include "tools/run/cores.h"
 #include "tools/store/seed_directory.h"
 #include "tools/store/store.h"
+#include "tools/workflow/known_failures.h"
 #include "tools/workflow/saved_test.h"
 
 namespace gyre {
 namespace {
 
-// Whether a seed file of the same test has the failure, and records no fix.
-bool IsSavedBeside(const std::string& path, const FoundBy& test, const RunSummary& run) {
-  const std::string directory = std::filesystem::path(RealPathOf(path)).parent_path();
-  return std::ranges::any_of(SeedFilesIn(directory).value_or(Words()), [&](const std::string& other) {
-    const absl::StatusOr<SeedFile> seed = ReadSeedFile(other);
-    if (!seed.ok() || !seed->failure.has_value() || seed->failure->fixed.has_value()) return false;
-    const FoundBy& by = seed->record.config.found_by;
-    return by.test == test.test && (!by.test.empty() || by.words == test.words) &&
-           MatchOf(seed->failure->identity, run, true) == FailureMatch::kSame;
-  });
+// The real path of a seed file of the same test that has the failure and records no fix, or an empty string.
+std::string SeedFileWith(const RunSummary& run, const FoundBy& test, const Words& directories) {
+  for (const std::string& directory : directories) {
+    for (const std::string& path : SeedFilesIn(directory).value_or(Words())) {
+      const absl::StatusOr<SeedFile> seed = ReadSeedFile(path);
+      if (!seed.ok() || !seed->failure.has_value() || seed->failure->fixed.has_value()) continue;
+      const FoundBy& by = seed->record.config.found_by;
+      if (by.test != test.test || (by.test.empty() && by.words != test.words)) continue;
+      if (MatchOf(seed->failure->identity, run, true) == FailureMatch::kSame) return RealPathOf(path);
+    }
+  }
+  return "";
 }
 
 absl::Status DiscardIfInterrupted(const std::string& /*directory*/, const StoredRun& /*run*/) {
@@ -78,9 +80,13 @@ ReplayVerdict JudgeRecorded(const std::string& place, const Recorded& recorded, 
         Concat("The replay lacks the saved failure. Trying variants and fresh seeds: ", Counted(runs, "run")));
   };
   options.runs_of_test = [&](uint64_t count) { return RunsOfTest(config, stack, count); };
-  options.is_known = [&](const RunSummary& other) {
-    return other.valid == Validity::kInvalid && recorded.expect && IsSavedBeside(place, config.found_by, other);
-  };
+  Words directories;
+  if (recorded.expect) directories.push_back(std::filesystem::path(RealPathOf(place)).parent_path());
+  if (!options.is_for_bisect) {
+    // The paths of a pack are those of another machine.
+    directories.push_back(Concat(config.pack.empty() ? CommandDirectoryOf(config) : ".", "/", kSeedsDirectory));
+  }
+  options.file_of = [&](const RunSummary& other) { return SeedFileWith(other, config.found_by, directories); };
   return JudgeChange(recorded, config, run, options);
 }
 

@@ -10,6 +10,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/project.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/plural.h"
 #include "tools/base/program_name.h"
@@ -38,6 +39,8 @@ struct SeedOutcome {
   bool is_fixed = false;     // the failure is gone after an edit, on strong evidence
   uint64_t variants = 0;     // that passed
   uint64_t fresh_seeds = 0;  // that passed
+  std::optional<Obligation> fix = {};            // of a file with a failure
+  std::map<std::string, VariantRun> known = {};  // as in VariantSearch
   Json judged = Json::ObjectOf({{"variants", Json()}});
 };
 
@@ -115,10 +118,11 @@ std::string ApplyVerdict(const OpenedSeed& seed, const ReplayVerdict& verdict, S
   RunSummary& result = outcome->run.summary;
   result = verdict.Applied(verdict.deciding ? verdict.deciding->summary : result);
   const VariantSearch search = verdict.search.value_or(VariantSearch());
-  if (const auto& failed = search.same.has_value() ? search.same : search.different)
-    result.store = StoreVariant(failed->config);
+  if (search.problem().has_value()) result.store = StoreVariant(search.problem()->config);
   AddToJson(verdict, seed.recorded, seed.config, result.store, &outcome->judged);
   if (!seed.recorded.failure.has_value()) return "";
+  outcome->fix = FixObligationOf(verdict, *seed.recorded.failure, result);
+  outcome->known = search.known;
   const bool passes = verdict.search && verdict.answer == ReplayAnswer::kPasses;
   outcome->is_weak = passes && !search.doubt.empty();
   outcome->is_fixed = passes && !outcome->is_weak && (outcome->has_edits || search.uses_proof);
@@ -144,9 +148,15 @@ void Conclude(const std::string& path, const ReplaySeedsOptions& options, const 
   std::string lines = ApplyVerdict(*seed, verdict, outcome);
   if (outcome->has_edits) lines += AdviceToRecordFix(verdict, recorded, path);
   const RunSummary& result = outcome->run.summary;
+  const bool is_different = verdict.answer == ReplayAnswer::kFailsDifferently;
+  if (is_different && result.store.empty())
+    lines += Concat("That run: ", ProgramName(), " replay ", EscapeForTerminal(ShellWord(path)), "\n");
   const bool as_expected = IsAsExpected(recorded, verdict.answer, result);
   outcome->status =
       StatusOfReplay(ReplayMode::kDirectory, recorded, verdict.answer, result, outcome->status == ExitStatus::kValid);
+  // New rules may rename the failure of an unchanged program, but they do not excuse one that an edit has brought.
+  if (is_different && outcome->has_edits && !as_expected)
+    outcome->status = Worst(outcome->status, ExitStatus::kDisagrees);
   outcome->outdated = !as_expected && outcome->status == ExitStatus::kValid;
   outcome->is_fixed = outcome->is_fixed && as_expected && outcome->status == ExitStatus::kValid;
   const std::string other =
@@ -158,12 +168,38 @@ void Conclude(const std::string& path, const ReplaySeedsOptions& options, const 
   }
 }
 
+// A seed file excuses its failure in the runs of other files. That failure is then not fixed, although the file's own
+// runs may lack it. Returns the lines that correct such files.
+std::string RevokeFixes(const std::vector<std::string>& paths, std::map<size_t, SeedOutcome>* outcomes) {
+  std::string text;
+  for (auto& [i, outcome] : *outcomes) {
+    if (!outcome.fix || outcome.fix->state != Obligation::State::kMet || outcome.status != ExitStatus::kValid) continue;
+    const std::string file = RealPathOf(paths[i]);
+    const auto other =
+        std::ranges::find_if(*outcomes, [&](const auto& each) { return each.second.known.contains(file); });
+    if (other == outcomes->end()) continue;
+    const VariantRun& run = other->second.known.at(file);
+    outcome.run.summary = run.summary;
+    const std::string& store = outcome.run.summary.store = StoreVariant(run.config);
+    outcome.fix = {"fix", Obligation::State::kViolated,
+                   Concat("Still fails, in ", run.name, " of ", paths[other->first], ".")};
+    outcome.status = ExitStatus::kDisagrees;
+    outcome.is_fixed = outcome.is_weak = outcome.outdated = false;
+    outcome.judged.Set("answer", "still-fails");
+    text += Concat(EscapeForTerminal(paths[i]), "  NOT AS EXPECTED after all\n  ",
+                   EscapeForTerminal(outcome.fix->evidence), "\n");
+    if (!store.empty()) text += Concat("  That run: ", ProgramName(), " explain ", ShellWord(store), "\n");
+  }
+  return text;
+}
+
 Json ToJson(const std::string& path, const SeedOutcome& outcome) {
   const bool has_run = outcome.status != ExitStatus::kUsage && outcome.status != ExitStatus::kBug;
   Json json = has_run ? ToJson(outcome.run.summary) : Json::ObjectOf({{"error", outcome.text}});
   json.Set("file", path);
   json.Set("status", static_cast<int>(outcome.status));
   for (const auto& [name, value] : outcome.judged.AsObject()) json.Set(name, value);
+  if (outcome.fix.has_value()) AddToJson(*outcome.fix, &json);
   return json;
 }
 
@@ -243,7 +279,6 @@ ExitStatus ReplaySeeds(const std::string& directory, ReplaySeedsOptions options,
                   [&](uint64_t i, int core) { return Send(Replayed((*paths)[i], core, options)); });
   std::map<size_t, SeedOutcome> replayed;
   std::map<size_t, SeedOutcome> outcomes;
-  Json::Array files;
   FreshSeeds fresh_seeds;
   options.search.fresh_seeds = &fresh_seeds;
   CountFixedFiles(*paths, &options.search);
@@ -254,7 +289,7 @@ ExitStatus ReplaySeeds(const std::string& directory, ReplaySeedsOptions options,
     if (replayed.contains(next) && (pool.idle() || replayed[next].run.end == ScenarioRun::End::kDecided)) {
       Conclude((*paths)[next], options, console, &replayed[next]);
       if (Interrupted()) break;
-      files.push_back(ToJson((*paths)[next], outcomes[next] = replayed[next]));
+      outcomes[next] = std::move(replayed[next]);
       console.PrintLines(Concat(EscapeForTerminal((*paths)[next]), "  ", outcomes[next].text, "\n"));
     } else if (started < paths->size() && !pool.full() && !replayed.contains(next)) {
       status = pool.Start(started++);
@@ -263,8 +298,13 @@ ExitStatus ReplaySeeds(const std::string& directory, ReplaySeedsOptions options,
     }
   }
   pool.KillAll();
+  if (!Interrupted()) console.PrintLines(RevokeFixes(*paths, &outcomes));
   ExitStatus worst = ExitStatus::kValid;
-  for (const auto& [i, outcome] : outcomes) worst = Worst(worst, outcome.status);
+  Json::Array files;
+  for (const auto& [i, outcome] : outcomes) {
+    worst = Worst(worst, outcome.status);
+    files.push_back(ToJson((*paths)[i], outcome));
+  }
   if (!status.ok()) {
     console.Complain(status);
     worst = Worst(worst, ExitStatus::kUsage);

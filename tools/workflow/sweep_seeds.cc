@@ -38,7 +38,6 @@
 #include "tools/search/sweep/program_files.h"
 #include "tools/search/sweep/read_files.h"
 #include "tools/search/sweep/record.h"
-#include "tools/search/sweep/seed_limit.h"
 #include "tools/search/sweep/shared_starts.h"
 #include "tools/store/migrate.h"
 #include "tools/store/seed_inputs.h"
@@ -113,6 +112,7 @@ class Sweep {
     if (Interrupted() || EnoughFailures()) lacks_time_ = false;
     end_.status = End(failure);
     end_.exercised = report_.coverage().ToJson();
+    end_.obligations = report_.obligations();
     return end_;
   }
 
@@ -249,17 +249,8 @@ class Sweep {
     options.write_valid = false;
     LineReport lines = lines_;
     options.surroundings.line_report = &lines;
-    volatile int is_too_slow = 0;
-    options.surroundings.interrupted = &is_too_slow;
-    options.surroundings.progress = [&, start = Clock::now()](const Progress&) {
-      if (seed_limit_.IsExceeded(std::chrono::duration<double>(Clock::now() - start).count())) is_too_slow = 1;
-    };
     absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();
-    if (is_too_slow != 0) {
-      if (run->record.result.valid != Validity::kInvalid) SeedLimit::MarkStopped(&run->record.result);
-      run->status = run->record.result.valid == Validity::kInvalid ? ExitStatus::kInvalid : ExitStatus::kUnknown;
-    }
     const absl::StatusOr<Json> against = RunOld(run->record, core);
     if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
     const bool has_passed = run->result.valid == Validity::kValid;
@@ -421,7 +412,8 @@ class Sweep {
     if (!storing_ || part) return;
     absl::Status status;
     if (record_ == nullptr) {
-      const SweepSubject subject = SubjectOf(test_, *options_.seeds, program_.name());
+      SweepSubject subject = SubjectOf(test_, *options_.seeds, program_.name());
+      subject.version = program_.digest();
       absl::StatusOr<std::unique_ptr<SweepRecord>> record = SweepRecord::Create(options_.place.store, subject);
       status = record.status();
       if (record.ok()) record_ = *std::move(record);
@@ -435,7 +427,6 @@ class Sweep {
 
   void Report(const SweepOutcome& outcome) {
     report_.Add(outcome);
-    seed_limit_.Add(outcome.summary.wall_seconds);
     progress_.Clear();
     if (!outcome.killed) Record(outcome);
     if (db_ != nullptr && !outcome.killed) {
@@ -580,7 +571,6 @@ class Sweep {
   bool has_valid_seed_ = false;
   SavedStart saved_start_;  // only in the child that runs a block, and in its children
   StartAdvice start_advice_;
-  SeedLimit seed_limit_;
   bool storing_ = true;
   FILE* out_ = nullptr;
   WorkerPool pool_;

@@ -48,6 +48,7 @@ std::string SweepEnd::JsonLine() const {
                                     {"seed_file", TextOrNull(!has_new_bug && !known.empty() ? known[0] : seed_file)},
                                     {"known", Json::Array(known.begin(), known.end())},
                                     {"seeds", seeds},
+                                    {"obligations", ToJson(obligations)},
                                     {"exercised", exercised}});
   return Concat(json.Dump(), "\n");
 }

@@ -19,6 +19,7 @@ struct SweepEnd {
   const char* stage = "sweep";
   Json failures = Json::Object();  // by group: its first seed, and its size
   Json exercised = {};             // the content of --exercised
+  Obligations obligations = {};
   bool has_new_bug = false;        // an invalid run that no seed file has; it may not be stored
   std::string first_invalid = {};  // a run directory
   bool is_assumed = false;         // that run fails only because of an optional fault

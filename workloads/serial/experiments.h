@@ -23,6 +23,12 @@ TrialStage::Task WaitBetweenRuns(TrialStage* stage, const std::string& order);
 // Waits between two observations of the first key, which shows the values that change by themselves.
 TrialStage::Task WaitBetweenObservations(TrialStage* stage);
 
+// Shows which values are durations. A server measures a duration between two clock reads, so the runs of `order` get
+// ever slower reads. That goes on while `is_needed`, and until a step takes longer than it does in any other run.
+TrialStage::Task SlowClockRuns(TrialStage* stage, const std::string& order, const std::function<bool()>& is_needed);
+// Shows the durations in an observation of the first key.
+TrialStage::Task ObserveSlowly(TrialStage* stage);
+
 // Serial runs that stop before one step each, and continue after a long wait. A worker on a timer then runs exactly
 // before that step, as it may by coincidence in any other run.
 struct LateRuns {

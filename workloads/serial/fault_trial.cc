@@ -159,7 +159,8 @@ void StartFaultTrial(TrialStage* stage) {
     tasks.insert(tasks.end(), {run, RepeatWhile(stage, has_error, run)});
   }
   const LateRuns late = MakeLateRuns(stage, [] { return std::set<std::string>{"a"}; });
-  tasks.insert(tasks.end(), {late.begin, WaitBetweenRuns(stage, "a"), late.finish, WaitBetweenObservations(stage),
+  tasks.insert(tasks.end(), {SlowClockRuns(stage, "a", [] { return true; }), late.begin, WaitBetweenRuns(stage, "a"),
+                             late.finish, ObserveSlowly(stage), WaitBetweenObservations(stage),
                              ObserveRuns(stage, needs_another), [stage] { RunInterruptions(stage); }});
   stage->Do(std::move(tasks));
 }

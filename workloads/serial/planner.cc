@@ -108,6 +108,7 @@ void TrialPlanner::EndWalkStep(const TrialStep& step) {
   if (setups_.back().has_effect) ++effects_;
   state_.steps.push_back(step);
   state_.calls.push_back(call);
+  stage_.AddPath(state_.steps);
   tried_.clear();
 }
 

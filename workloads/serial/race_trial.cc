@@ -157,9 +157,12 @@ void TestDifferences(TrialStage* stage, const std::shared_ptr<Overlaps>& overlap
   // An experiment can change the masks, and so reveal a difference that the earlier ones did not see.
   const TrialTask add_runs = [stage] { AddSerialRuns(stage); };
   const TrialTask begin_late = RunIf(stage, has_suspect, {late.begin});
+  const TrialTask slow = [=] {
+    for (const std::string& order : OrdersOfPair(*stage)) stage->Do({SlowClockRuns(stage, order, differs)});
+  };
   stage->Do(
       {add_runs, RunIf(stage, differs, {WaitBetweenRuns(stage, "ab"), ObserveRuns(stage)}), add_runs,
-       RunIf(stage, differs, {begin_late, WaitBetweenObservations(stage)}),
+       RunIf(stage, differs, {ObserveSlowly(stage), slow, begin_late, WaitBetweenObservations(stage)}),
        RunIf(stage, has_suspect, {late.finish, [stage] { RunAfterRest(stage); }, add_runs, repeat, add_runs, settle})});
 }
 

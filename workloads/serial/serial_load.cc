@@ -8,6 +8,7 @@
 #include "sim/base/concat.h"
 #include "workloads/serial/experiments.h"
 #include "workloads/serial/planner.h"
+#include "workloads/serial/probes.h"
 #include "workloads/serial/trials.h"
 
 namespace gyre {
@@ -103,7 +104,7 @@ void AddTrials(TrialSettings settings, const WorkloadOptions& options, Workload*
   };
   workload->shaper = stage;
   workload->scripting = Workload::Scripting::kOrdered;
-  workload->probes_per_node = 0;               // each trial with faults has its own recovery check
+  workload->probes = TrialProbes(stage);
   workload->client.rpc_timeout = Seconds(30);  // a request may wait for a held one, or for the detection of a deadlock
   if (options.script != nullptr) workload->script_error.Update(CheckTrialScript(*options.script));
 }

@@ -11,7 +11,16 @@ TrialStage::TrialStage(TrialSettings given)
       judge_(&settings.options),
       refusals_(settings.patience) {}
 
+void TrialStage::AddPath(const std::vector<TrialStep>& steps) {
+  std::vector<TrialStep>& path = paths_[steps.back().f()];
+  if (path.empty() || steps.size() < path.size()) path = steps;
+}
+
 void TrialStage::Begin(TrialPlan plan, Instant now) {
+  if (std::vector<TrialStep> steps = plan.prefix; plan.a.has_value()) {
+    steps.push_back(*plan.a);
+    AddPath(steps);
+  }
   begun_ = now;
   plan_ = std::move(plan);
   recordings.clear();
@@ -46,6 +55,7 @@ void TrialStage::Update(const Op& op) {
   log_.Add(op, op.index.value());
   if (op.type == OpType::kInvoke && op.f.text() == kEndOfTrial) judge_.Add(trial());
   in_flight_ = op.type == OpType::kInvoke ? in_flight_ + 1 : in_flight_ - 1;
+  if (read_delay_ > Duration()) controls.delay_clock_reads(in_flight_ > 0 ? read_delay_ : Duration(), op.time);
 }
 
 void TrialStage::Do(std::vector<Task> tasks) {
@@ -59,6 +69,13 @@ void TrialStage::At(Instant time, Task task) {
 
 TrialStage::Task TrialStage::Sleep(Duration time) {
   return [this, time] { timers_.emplace(now_ + time, [] {}); };
+}
+
+TrialStage::Task TrialStage::Slowed(Duration read_delay, const Task& task) {
+  return [=, this] {
+    read_delay_ = read_delay;
+    Do({task, [this] { read_delay_ = Duration(); }});
+  };
 }
 
 // The wait ends on a grid. So an overlap keeps its time, and with it its pauses, if the shrinker removes earlier pauses

@@ -56,6 +56,8 @@ class TrialStage : public TrafficShaper {
   void At(Instant time, Task task);
   Task Sleep(Duration time);
   Task AwaitWorkers();
+  // While an operation of `task` is in flight, each clock read of a server takes `read_delay` longer.
+  Task Slowed(Duration read_delay, const Task& task);
 
   // Later operations use a new key.
   void BeginRun(RunMode mode, std::string_view order);
@@ -73,6 +75,11 @@ class TrialStage : public TrafficShaper {
   Task Prefix(RunMode mode, std::string order) { return Steps(mode, std::move(order), 0, plan_.prefix.size()); }
   Task Observe(std::string key = "");  // by default, the current key
   Task SerialRun(RunMode mode, std::string order);
+
+  // `steps` work on a new key, or did when a failure was saved.
+  void AddPath(const std::vector<TrialStep>& steps);
+  // The shortest such steps that end in each kind of operation.
+  const std::map<std::string, std::vector<TrialStep>>& paths() const { return paths_; }
 
   const TrialPlan& plan() const { return plan_; }
   const SerialTrial& trial() const { return log_.trials().back(); }
@@ -104,10 +111,12 @@ class TrialStage : public TrafficShaper {
   SerialJudge judge_;
   RefusalWaits refusals_;
   TrialPlan plan_;
+  std::map<std::string, std::vector<TrialStep>> paths_;
   std::deque<Task> tasks_;
   std::multimap<Instant, Task> timers_;
   std::deque<std::pair<Json, char>> ready_;  // operations with their roles
   size_t in_flight_ = 0;
+  Duration read_delay_;
   Instant now_;
   Instant begun_;  // the current trial
   std::string key_;

@@ -4,6 +4,7 @@ import gyre
 
 class Once(gyre.Workload):
     event_kinds = ["request"]
+    event_services = ["payments"]
     required_labels = ["an order is charged"]
 
     def check_events(self, events: list[gyre.Event]) -> None:

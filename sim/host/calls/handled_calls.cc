@@ -25,6 +25,7 @@
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/futex.h"
+#include "sim/host/calls/sanitizer_output.h"
 #include "sim/host/calls/shared_ports.h"
 #include "sim/host/calls/stat.h"
 #include "sim/host/calls/timer.h"
@@ -60,8 +61,9 @@ bool MayBeHandled(const Call& call) {
       return fd != 0 || call.thread.process->descriptors->stdin_moved;
     case SYS_close:
     case SYS_fstat:
-    case SYS_write:
       return fd > 2;
+    case SYS_write:
+      return fd > 2 && !IsWriteOfSanitizer(call);
     case SYS_newfstatat:
       return call.args[3] == AT_EMPTY_PATH ? fd > 2 : HasMachinesUsr(call.node, *call.thread.process);
     case SYS_epoll_pwait:

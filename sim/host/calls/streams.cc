@@ -34,11 +34,11 @@ constexpr int kLastStream = 2;
 constexpr uint32_t kOutputs = 1 << 1 | 1 << 2;
 
 // Has all threads of the process stop at writes to these descriptors: bit n for n.
-void WatchWrites(Call& call, uint32_t descriptors) {
+void StopAtWrites(Call& call, uint32_t descriptors) {
   Process& process = *call.thread.process;
-  const uint32_t added = descriptors & ~process.watched_writes;
+  const uint32_t added = descriptors & ~process.stopping_writes;
   if (added == 0) return;
-  process.watched_writes |= added;
+  process.stopping_writes |= added;
   const std::vector<sock_filter> filter = MakeFilter({.watched_writes = added});
   const size_t size = filter.size() * sizeof(sock_filter);
   const BorrowedMemory memory(call.thread, sizeof(sock_fprog) + size);
@@ -58,6 +58,11 @@ void WatchWrites(Call& call, uint32_t descriptors) {
     if (result == 0) return;
   }
   call.node.FindLeak("stdout", "moved-streams");
+}
+
+void WatchWrites(Call& call, uint32_t descriptors) {
+  call.thread.process->watched_writes |= descriptors;
+  StopAtWrites(call, descriptors);
 }
 
 // The descriptor, 0 to 2, may be another file after this call.
@@ -114,6 +119,14 @@ Outcome OnDup(Call& call) {
 }
 
 }  // namespace
+
+void StopAtOutput(Call& call) { StopAtWrites(call, kOutputs); }
+
+bool IsUnwatchedOutput(const Call& call) {
+  const auto fd = static_cast<uint32_t>(call.args[0]);
+  if ((call.nr != SYS_write && call.nr != SYS_writev) || fd > kLastStream) return false;
+  return ((kOutputs & ~call.thread.process->watched_writes) >> fd & 1) != 0;
+}
 
 void PrepareStreamsForExec(Call& call) {
   constexpr unsigned long kCloseOnExec = 02000000;  // as fdinfo shows it

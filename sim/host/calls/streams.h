@@ -10,4 +10,9 @@ namespace gyre {
 void PrepareStreamsForExec(Call& call);
 void PrepareStreamsForClone(Call& call, uint64_t flags);
 
+// Makes all later writes to 1 and 2 stop, in the process and its future descendants.
+void StopAtOutput(Call& call);
+// Whether the call is a write to 1 or 2 that needs no handler, even if it has stopped.
+bool IsUnwatchedOutput(const Call& call);
+
 }  // namespace gyre

@@ -84,7 +84,7 @@ int64_t ClockPage::ReadCost() const {
 void VirtualClock::SetRate() {
   const int64_t cheap_end = starts_ ? std::min(cheap_until_, cheap_in_row_until_) : 0;
   const bool is_cheap = now() < cheap_end;
-  page->tick = is_cheap ? kCheapTick : kTick;
+  page->tick = is_cheap ? kCheapTick : kTick + int64_t{read_delay_us} * 1000;
   page->spread = is_cheap ? 0 : kReadSpread;
   page->limit = !has_page || reads_to_stop_ > 0 ? INT64_MIN : is_cheap ? std::min(look_at, cheap_end) : look_at;
   page->limit = std::min({page->limit, turn_end, next_signal});
@@ -142,6 +142,7 @@ void VirtualClock::StopReads(int64_t count) {
 
 void VirtualClock::AddWork(int64_t span) {
   page->now += span;
+  added_work += span;
   SetRate();
 }
 

@@ -135,8 +135,11 @@ class VirtualClock {
   int64_t turn_end = kNever;      // where the running thread gives way to others, if it reads clocks until then
   int64_t next_signal = kNever;   // the earliest deadline of a timer that sends a signal
   bool has_leads = true;          // a deadline may be due before L comes to it (Arming::lead)
+  int64_t added_work = 0;         // the sum of AddWork
+  int64_t spin_time = 0;          // the sum of StepWork::spin_time
   int64_t next_read_cost = 0;     // of the read that has stopped; 0: the usual cost
   bool has_page = true;           // reads are served from the page
+  int32_t read_delay_us = 0;      // added to the cost of each read (Machine::DelayClockReads)
 
  private:
   int64_t coarse_tick_ = 1;

@@ -204,6 +204,10 @@ bool PatchFile(NodeState& node, Process& process, const Mapping& mapping) {
   if (!sites.ok()) return false;
   NoteOpened(node, mapping.path);
   PatchSites(node, process, *sites, mapping);
+  if (HasSanitizerRuntime(file)) {
+    process.sanitizer_code.emplace_back(mapping.start, mapping.end);
+    node.has_sanitizer = true;
+  }
   return true;
 }
 
@@ -215,8 +219,9 @@ bool NeedsNoPatch(NodeState& node, const Process& process, int fd, uint64_t offs
   // A file without a name, as of memfd_create, may be one that the program writes its code to.
   if (fstat(file.get(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink == 0) return false;
   const uint64_t pages = (length + PageSize() - 1) / PageSize() * PageSize();
-  const auto sites = FindTrapSitesInFile(absl::StrCat("/proc/self/fd/", file.get()), status, offset, pages);
-  if (!sites.ok() || !sites->empty()) return false;
+  const std::string path = absl::StrCat("/proc/self/fd/", file.get());
+  const auto sites = FindTrapSitesInFile(path, status, offset, pages);
+  if (!sites.ok() || !sites->empty() || HasSanitizerRuntime(path)) return false;
   NoteOpened(node, PathOfDescriptor(file.get()));
   node.plain_code[{status.st_dev, status.st_ino}] = {FromTimespec(status.st_ctim), offset, length};
   return true;
@@ -282,6 +287,7 @@ void PrepareImage(NodeState& node, Thread& thread) {
   Process& process = *thread.process;
   process.trap_sites.clear();
   process.scanned.clear();
+  process.sanitizer_code.clear();
   process.bytecodes = {};
   process.work = {};
   process.polled_stdin = false;

@@ -13,8 +13,8 @@ enum class Origin : uint8_t {
   kInUse,
 };
 void PatchNewCode(NodeState& node, Process& process, uint64_t start, uint64_t end, Origin origin);
-// Whether this part of an open file has no instruction to replace, so that its private, read-only mapping needs no
-// stop at the call's exit. The file is then noted as used.
+// Whether this part of an open file has neither an instruction to replace nor a sanitizer, so that its private,
+// read-only mapping needs no stop at the call's exit. The file is then noted as used.
 bool NeedsNoPatch(NodeState& node, const Process& process, int fd, uint64_t offset, uint64_t length);
 // Replaces CPUID and XGETBV in generated code that never moves.
 void PatchModelQueries(NodeState& node, Process& process, uint64_t start, size_t size);

@@ -2,7 +2,7 @@
 //
 // Format of a cache file, named trap-sites-<version>-<XXH3 of the file that it is about>: text,
 //
-//   cache = "gyre-trap-sites 2" NL { site NL } "end" SP count NL
+//   cache = "gyre-trap-sites 3" NL [ "sanitizer" NL ] { site NL } "end" SP count NL
 //   site  = offset SP kind SP length SP reg SP width SP opcode-at      (decimal; offset in the file)
 //
 // Raise the version whenever FindTrapSites may find something else. A file that does not read whole is as good as
@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <cstring>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -34,36 +35,48 @@
 namespace gyre {
 namespace {
 
-constexpr char kVersionLine[] = "gyre-trap-sites 2";
+constexpr char kVersionLine[] = "gyre-trap-sites 3";
+constexpr char kSanitizerLine[] = "sanitizer";
 
 using Sites = std::vector<TrapSite>;
+
+struct SearchedFile {
+  Sites sites;
+  bool has_sanitizer = false;
+};
 
 // Empty where there is no place for it.
 std::string CacheFile(const Digest& digest) {
   const std::string directory = MakeOwnCache();
-  return directory.empty() ? "" : absl::StrCat(directory, "/trap-sites-2-", digest.Hex());
+  return directory.empty() ? "" : absl::StrCat(directory, "/trap-sites-3-", digest.Hex());
 }
 
-std::string WriteSites(const Sites& sites) {
+std::string WriteSites(const SearchedFile& file) {
   std::string text = absl::StrCat(kVersionLine, "\n");
-  for (const TrapSite& site : sites) {
+  if (file.has_sanitizer) absl::StrAppend(&text, kSanitizerLine, "\n");
+  for (const TrapSite& site : file.sites) {
     absl::StrAppend(&text, site.offset, " ", static_cast<int>(site.kind), " ", int{site.length}, " ");
     absl::StrAppend(&text, int{site.reg}, " ", int{site.width}, " ", int{site.opcode_at}, "\n");
   }
-  absl::StrAppend(&text, "end ", sites.size(), "\n");
+  absl::StrAppend(&text, "end ", file.sites.size(), "\n");
   return text;
 }
 
-std::optional<Sites> ReadSites(const std::string& text) {
+std::optional<SearchedFile> ReadSites(const std::string& text) {
   std::istringstream in(text);
   std::string line;
   if (!std::getline(in, line) || line != kVersionLine) return std::nullopt;
   Sites sites;
+  bool has_sanitizer = false;
   while (std::getline(in, line)) {
+    if (line == kSanitizerLine) {
+      has_sanitizer = true;
+      continue;
+    }
     std::istringstream fields(line);
     if (line.rfind("end ", 0) == 0) {
       if (line != absl::StrCat("end ", sites.size())) return std::nullopt;
-      return sites;
+      return SearchedFile{std::move(sites), has_sanitizer};
     }
     uint64_t offset;
     int kind, length, reg, width, opcode_at;
@@ -95,22 +108,31 @@ absl::StatusOr<Sites> Search(absl::Span<const uint8_t> bytes) {
   return sites;
 }
 
-absl::StatusOr<Sites> SearchOnce(absl::Span<const uint8_t> bytes) {
+// A stripped file may have no symbol of the runtime. But every runtime has the help text of the option log_path. The
+// text is joined here, so that gyre's own file does not contain it.
+bool ContainsSanitizer(absl::Span<const uint8_t> bytes) {
+  const std::string help = absl::StrCat("Write logs to ", "\"log_path.pid\"");
+  return memmem(bytes.data(), bytes.size(), help.data(), help.size()) != nullptr;
+}
+
+absl::StatusOr<SearchedFile> SearchOnce(absl::Span<const uint8_t> bytes) {
   const std::string cache = CacheFile(DigestOf({reinterpret_cast<const char*>(bytes.data()), bytes.size()}));
   if (!cache.empty()) {
     absl::StatusOr<std::string> text = ReadFile(cache);
-    std::optional<Sites> cached = text.ok() ? ReadSites(*text) : std::nullopt;
+    std::optional<SearchedFile> cached = text.ok() ? ReadSites(*text) : std::nullopt;
     if (cached) return std::move(*cached);
   }
   absl::StatusOr<Sites> sites = Search(bytes);
+  if (!sites.ok()) return sites.status();
+  SearchedFile file = {*std::move(sites), ContainsSanitizer(bytes)};
   // A cache that cannot be written only costs the next run some time.
-  if (sites.ok() && !cache.empty()) WriteFileAtomically(cache, WriteSites(*sites)).IgnoreError();
-  return sites;
+  if (!cache.empty()) WriteFileAtomically(cache, WriteSites(file)).IgnoreError();
+  return file;
 }
 
 struct SearchedFiles {
   std::mutex mutex;
-  std::map<FileIdentity, std::shared_ptr<const Sites>> by_identity;
+  std::map<FileIdentity, std::shared_ptr<const SearchedFile>> by_identity;
 };
 
 // Lives as long as the process, as what it remembers holds that long.
@@ -119,7 +141,7 @@ SearchedFiles& Searched() {
   return *searched;
 }
 
-absl::StatusOr<std::shared_ptr<const Sites>> SitesOfFile(const std::string& path, const struct stat& status) {
+absl::StatusOr<std::shared_ptr<const SearchedFile>> SitesOfFile(const std::string& path, const struct stat& status) {
   if (!S_ISREG(status.st_mode)) {
     return absl::InvalidArgumentError(absl::StrCat("cannot search ", path, ": it is not a regular file"));
   }
@@ -136,11 +158,11 @@ absl::StatusOr<std::shared_ptr<const Sites>> SitesOfFile(const std::string& path
   const int error = errno;
   close(fd);
   if (!file.ok()) return FileError("map", path, error);
-  absl::StatusOr<Sites> sites = SearchOnce(file.bytes());
+  absl::StatusOr<SearchedFile> sites = SearchOnce(file.bytes());
   if (!sites.ok()) {
     return absl::Status(sites.status().code(), absl::StrCat("cannot search ", path, ": ", sites.status().message()));
   }
-  auto shared = std::make_shared<const Sites>(std::move(*sites));
+  auto shared = std::make_shared<const SearchedFile>(std::move(*sites));
   std::lock_guard<std::mutex> lock(searched.mutex);
   searched.by_identity[identity] = shared;
   return shared;
@@ -157,15 +179,22 @@ absl::StatusOr<std::vector<TrapSite>> FindTrapSitesInFile(const std::string& pat
 
 absl::StatusOr<std::vector<TrapSite>> FindTrapSitesInFile(const std::string& path, const struct stat& status,
                                                           uint64_t file_offset, uint64_t length) {
-  absl::StatusOr<std::shared_ptr<const Sites>> all = SitesOfFile(path, status);
+  const auto all = SitesOfFile(path, status);
   if (!all.ok()) return all.status();
   std::vector<TrapSite> sites;
-  for (TrapSite site : **all) {
+  for (TrapSite site : (*all)->sites) {
     if (site.offset < file_offset || site.offset - file_offset >= length) continue;
     site.offset -= file_offset;
     sites.push_back(site);
   }
   return sites;
+}
+
+bool HasSanitizerRuntime(const std::string& path) {
+  struct stat status;
+  if (stat(path.c_str(), &status) != 0) return false;
+  const auto file = SitesOfFile(path, status);
+  return file.ok() && (*file)->has_sanitizer;
 }
 
 }  // namespace gyre

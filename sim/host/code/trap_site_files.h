@@ -22,4 +22,7 @@ absl::StatusOr<std::vector<TrapSite>> FindTrapSitesInFile(const std::string& pat
 absl::StatusOr<std::vector<TrapSite>> FindTrapSitesInFile(const std::string& path, const struct stat& status,
                                                           uint64_t file_offset, uint64_t length);
 
+// Whether the file contains the runtime of a sanitizer or of Go's race detector. The same search finds that out.
+bool HasSanitizerRuntime(const std::string& path);
+
 }  // namespace gyre

@@ -31,6 +31,7 @@ class RunTime {
   bool IsToBeLookedAt();
   // Whether it has computed for so many ns.
   bool IsLongerThan(int64_t span) const;
+  int64_t length() const { return Computed() - begin_; }  // ns
   // Whether the look that has begun then has taken long enough, with so many steps.
   bool IsLookOver(size_t steps) const;
   bool needs_spin_hint() const { return is_early_ && !looks_early_; }

@@ -27,8 +27,11 @@ namespace {
 struct CountedName {
   std::string_view name;
   bool allocates;
+  int8_t weight = 1;  // in operations of 15 ns
 };
 constexpr CountedName kCountedNames[] = {
+    // Programs enlarge a password hash until it takes long enough, which never happens if it takes no time.
+    {"golang.org/x/crypto/scrypt.blockMix", false, 64},
     {"malloc", true},
     {"pthread_mutex_lock", false},
     {"pthread_mutex_trylock", false},
@@ -79,12 +82,14 @@ void FindCountedFunctions(pid_t pid, const Mapping& code, bool counts_allocation
   const char* bytes = elf == nullptr ? nullptr : elf_rawfile(elf.get(), &size);
   const absl::StatusOr<ElfImage> image = ElfImage::Parse({reinterpret_cast<const uint8_t*>(bytes), size});
   if (!image.ok()) return;
+  int8_t weight = 0;  // of the function that is_counted has just accepted
   const auto is_counted = [&](std::string_view name) {
-    return std::ranges::any_of(kCountedNames, [&](const CountedName& each) {
-      return each.name == name && (counts_allocations || !each.allocates);
-    });
+    const auto* row = std::ranges::find(kCountedNames, name, &CountedName::name);
+    if (row == std::end(kCountedNames) || (row->allocates && !counts_allocations)) return false;
+    weight = row->weight;
+    return true;
   };
-  const auto add = [&](uint64_t begin, uint64_t end, int8_t weight = 1) {
+  const auto add = [&](uint64_t begin, uint64_t end) {
     uint64_t offset = 0;
     if (!image->OffsetOf(begin, offset) || offset - code.offset >= code.end - code.start) return;
     const uint64_t address = code.start + offset - code.offset;
@@ -95,14 +100,15 @@ void FindCountedFunctions(pid_t pid, const Mapping& code, bool counts_allocation
       if (symbol.type == STT_FUNC && is_counted(symbol.name)) add(symbol.address, symbol.address + symbol.size);
     });
   } else if (const std::optional<GoLines> go = GoLinesOf(elf.get())) {
-    go->VisitRuntimeFunctions(is_counted, add);
+    go->VisitNamedFunctions(is_counted, add);
   } else {
     const size_t before = found->size();
     const auto add_tier_up = [&](const ElfImage::Symbol& symbol) {
       const auto has = [&](std::string_view part) { return symbol.name.find(part) != std::string_view::npos; };
       // A name with a dot is a part of a function, such as its cold blocks.
       if (symbol.type == STT_FUNC && std::ranges::any_of(kTierUpNames, has) && !has(".")) {
-        add(symbol.address, symbol.address + symbol.size, kTierUpWeight);
+        weight = kTierUpWeight;
+        add(symbol.address, symbol.address + symbol.size);
       }
     };
     image->VisitSymbols(SHT_DYNSYM, add_tier_up);

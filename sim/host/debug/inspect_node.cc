@@ -161,6 +161,23 @@ Inspection InspectNode(const NodeState& node) {
   return inspection;
 }
 
+std::string PlaceOfBusyThread(const NodeState& node) {
+  // A thread that was cut off is last in the queue. Otherwise the loop spins, or sleeps briefly.
+  const auto due = [](const auto& thread) {
+    if (thread->state != ThreadState::kHeld) return kNever;
+    return SpinningSince(*thread).has_value() ? 0 : thread->wait->deadline;
+  };
+  if (node.threads.empty()) return "";
+  const Thread& thread =
+      node.run_queue.empty() ? **std::ranges::min_element(node.threads, {}, due) : *node.run_queue.back();
+  if (thread.state == ThreadState::kDead) return "";
+  InspectedThread seen = {ThreadText(thread)};
+  SetFrames(SourceFinder(node.config->sources, ProjectOf(*node.spec)).FramesOf(thread), &seen);
+  if (seen.frames.empty()) return seen.name;
+  const auto& [file, line, function] = seen.frames[0];
+  return Concat(seen.name, " at ", file, line == 0 ? "" : Concat(":", line), function.empty() ? "" : ", in ", function);
+}
+
 Inspection InspectWithJava(NodeState& node, absl::FunctionRef<StepResult(int64_t time)> step) {
   Inspection inspection = InspectNode(node);
   std::map<int, InspectedThread> by_id;

@@ -14,4 +14,7 @@ Inspection InspectNode(const NodeState& node);
 // Includes the threads of a JVM. `step` is as for JavaStacksOf, so this changes the run, and may destroy `node`.
 Inspection InspectWithJava(NodeState& node, absl::FunctionRef<StepResult(int64_t time)> step);
 
+// The thread that most likely keeps the node busy, and its line: "thread 0 (python3) at node.py:12, in poll".
+std::string PlaceOfBusyThread(const NodeState& node);
+
 }  // namespace gyre

@@ -156,8 +156,8 @@ void SavedProcess::RestoreAttributes(const LentFiles& lent, CallBatch* batch) co
   }
   for (const siginfo_t& info : pending_)
     batch->Add(SYS_rt_sigqueueinfo, process_->ns_pid, info.si_signo, batch->In(info));
-  if (process_->watched_writes == 0) return;
-  const std::vector<sock_filter> filter = MakeFilter({.watched_writes = process_->watched_writes});
+  if (process_->stopping_writes == 0) return;
+  const std::vector<sock_filter> filter = MakeFilter({.watched_writes = process_->stopping_writes});
   const std::array<uint64_t, 2> program = {filter.size(), batch->In(filter.data(), filter.size() * sizeof filter[0])};
   static_assert(sizeof program == sizeof(sock_fprog));
   batch->Add(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, batch->In(program));

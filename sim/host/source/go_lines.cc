@@ -148,11 +148,9 @@ void GoLines::VisitFunctions(absl::FunctionRef<bool(const std::string& path)> se
   }
 }
 
-void GoLines::VisitRuntimeFunctions(absl::FunctionRef<bool(std::string_view name)> select,
-                                    absl::FunctionRef<void(uint64_t begin, uint64_t end)> visit) const {
-  // The linker puts the runtime first. Reading the rest would page in megabytes of a large program.
-  constexpr uint64_t kMaxRuntimeFunctions = 4000;
-  const uint64_t end = functions_ + std::min(count_, kMaxRuntimeFunctions) * kIndexEntry;
+void GoLines::VisitNamedFunctions(absl::FunctionRef<bool(std::string_view name)> select,
+                                  absl::FunctionRef<void(uint64_t begin, uint64_t end)> visit) const {
+  const uint64_t end = functions_ + count_ * kIndexEntry;
   for (uint64_t entry = functions_; entry < end; entry += kIndexEntry) {
     const uint64_t record = functions_ + Load<uint32_t>(entry + 4);
     if (!select(Name(names_ + Load<uint32_t>(record + kFunctionName)))) continue;

@@ -39,9 +39,9 @@ class GoLines {
   // Visits each function that begins in a file that `select` accepts. `select` is called once for each file.
   void VisitFunctions(absl::FunctionRef<bool(const std::string& path)> select,
                       absl::FunctionRef<void(uint64_t begin, uint64_t end)> visit) const;
-  // Visits the functions of the package `runtime` whose full names `select` accepts.
-  void VisitRuntimeFunctions(absl::FunctionRef<bool(std::string_view name)> select,
-                             absl::FunctionRef<void(uint64_t begin, uint64_t end)> visit) const;
+  // Visits the functions whose full names `select` accepts.
+  void VisitNamedFunctions(absl::FunctionRef<bool(std::string_view name)> select,
+                           absl::FunctionRef<void(uint64_t begin, uint64_t end)> visit) const;
   // Whether the file's code may run with signals blocked, or is assembly code.
   bool IsOfRuntime(std::string_view path) const;
 

@@ -137,7 +137,7 @@ class LineTableReader {
     const auto writes_map = [](std::string_view name) {
       return name.starts_with("runtime.mapassign") || name.starts_with("runtime.mapdelete");
     };
-    go.VisitRuntimeFunctions(writes_map, [&](uint64_t begin, uint64_t) { map_writers_.insert(begin); });
+    go.VisitNamedFunctions(writes_map, [&](uint64_t begin, uint64_t) { map_writers_.insert(begin); });
     go.VisitLines([&](const std::string& path) { return AddFile(path, go.IsOfGo({path}) || own_.IsLibrary(path)); },
                   [&](uint64_t begin, uint64_t end) { return BranchTargets(begin, end, &starts); },
                   [&](uint64_t address, uint32_t file, int64_t line) {

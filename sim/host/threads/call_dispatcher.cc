@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <memory>
+#include <utility>
 
 #include "sim/base/check.h"
 #include "sim/host/arch/call_numbers.h"
@@ -12,7 +13,9 @@
 #include "sim/host/calls/go_runtime.h"
 #include "sim/host/calls/handled_calls.h"
 #include "sim/host/calls/memory.h"
+#include "sim/host/calls/sanitizer_output.h"
 #include "sim/host/calls/signal.h"
+#include "sim/host/calls/streams.h"
 #include "sim/host/calls/write_guard.h"
 #include "sim/host/machine/drawn_machine.h"
 #include "sim/host/pauses/late_threads.h"
@@ -140,16 +143,18 @@ bool CallDispatcher::HasMadeItsCalls() {
 
 std::optional<Turn> CallDispatcher::OnCall(Thread& thread) {
   if (!thread.regs.Read(thread.tid)) return std::nullopt;
-  thread.at_call = true;
+  const bool is_new_stop = !std::exchange(thread.at_call, true);  // otherwise the thread has yielded at this call
   thread.leaving = Leaving::kNot;
   Call call = CallOf(node_, thread);
   const CallRow* row = FindCall(call.nr, call.args);
+  if (is_new_stop) WatchSanitizer(call);
   ConsiderDetour(call);
   only_closes_ = EndsAtGuard(call);
   if (only_closes_) return std::nullopt;
   // The action of SIGTRAP matters only to line_stops.h, so this stop must have no effect either.
   const bool is_for_lines = call.nr == SYS_rt_sigaction && call.args[0] == SIGTRAP;
-  only_closes_ = row != nullptr && (row->stops_for == StopsFor::kCopies || is_for_lines) && !SeesAll();
+  const bool is_for_copies = row != nullptr && row->stops_for == StopsFor::kCopies;
+  only_closes_ = (is_for_copies || is_for_lines || IsUnwatchedOutput(call)) && !SeesAll();
   if (StopsOnlyForWatch(call, row)) {
     if (node_.code != nullptr) node_.code->BeforeCall(call);
     only_closes_ = true;

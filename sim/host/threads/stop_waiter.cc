@@ -108,6 +108,11 @@ bool StopWaiter::CheckForSpinLoop(Thread& thread, bool writes_output, std::optio
     ReportCountingLoop(node_, thread, is_lone ? "long-computation" : computes ? "timed-computation" : "counting-loop");
     // The run is leaky anyway. A program that calibrates its work against the clock can end now.
     if (computes && must_give_way) node_.clock.AddWork(limit / 4);
+    // Each further turn is a new step. All of them together get the limit once more, to see timeouts expire.
+    if (computes && (thread.process->work.preempted_time += (*time)->length()) > 2 * limit) {
+      node_.stuck = "";
+      return false;
+    }
     limits_.RestartWallLimit();
   }
   HoldSpinner(thread, found, search.loop);
@@ -178,7 +183,7 @@ bool StopWaiter::WaitForStopOrLoop(pid_t tid, int* status) {
     // Check this first: CheckForSpinLoop takes time, and makes a spinning thread yield if the time is up.
     const bool is_time_up = limits_.IsWallTimeUp(process, tid);
     if (running != node_.by_tid.end() && CheckForSpinLoop(*running->second, writes_output, &time, status)) return true;
-    if (limits_.IsOverOutputLimit() || is_time_up) {
+    if (limits_.IsOverOutputLimit() || is_time_up || node_.stuck.has_value()) {
       node_.stuck = "";
       return false;
     }

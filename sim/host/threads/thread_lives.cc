@@ -126,6 +126,7 @@ bool AddBorn(NodeState& node, Thread& thread, pid_t born, int event) {
     process->descriptors =
         (flags & CLONE_FILES) != 0 ? parent.descriptors : std::make_shared<DescriptorTable>(*parent.descriptors);
     process->watched_writes = parent.watched_writes;
+    process->stopping_writes = parent.stopping_writes;
     process->polled_stdin = parent.polled_stdin;
     process->shares_memory = parent.shares_memory;
     process->has_signalfd = parent.has_signalfd;
@@ -135,6 +136,7 @@ bool AddBorn(NodeState& node, Thread& thread, pid_t born, int event) {
     process->changed_root = parent.changed_root;
     process->trap_sites = parent.trap_sites;
     process->scanned = parent.scanned;
+    process->sanitizer_code = parent.sanitizer_code;
     process->bytecodes = parent.bytecodes;
     process->bytecodes.next_pause = kNever;
     process->clock_page = parent.clock_page;

@@ -75,6 +75,7 @@ void ChargeTimedLoop(const Call& call) {
   doublings = std::min(doublings, loop.outlasts_probe ? kMaxPriceDoublings : kProvedDoublings);
   const int64_t price = kTick << (loop.charged < kMaxChargeOfLoop ? doublings : kProvedDoublings);
   call.node.clock.AddWork(price);
+  call.node.clock.spin_time += price;
   loop.charged += price;
   loop.until = call.node.now() + kTimeToResumeLoop;
 }

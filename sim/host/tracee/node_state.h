@@ -44,6 +44,7 @@
 #include "sim/host/tracee/wait.h"
 #include "sim/host/tracee/work_state.h"
 #include "sim/nodes/node.h"
+#include "sim/test_output/sanitizer_report.h"
 
 namespace gyre {
 
@@ -110,7 +111,8 @@ struct Process {
   bool alive = true;
   bool polled_stdin = false;    // polled stdin at some time: one line a read from then on
   std::shared_ptr<DescriptorTable> descriptors = std::make_shared<DescriptorTable>();
-  uint32_t watched_writes = 0;  // descriptors 1 and 2 whose writes stop, for they may be other files: bit n for n
+  uint32_t watched_writes = 0;  // descriptors 1 and 2 whose writes are handled, as they may be other files: bit n for n
+  uint32_t stopping_writes = 0;  // descriptors whose writes stop: the watched ones, and both for a sanitizer
   bool has_signalfd = false;    // made one at some time
   bool keeps_copies = false;    // of its descriptors, from one stop to the next
   Answers answers;
@@ -145,6 +147,7 @@ struct Process {
   ProcessLateness pauses;
   BytecodeCounter bytecodes;
   std::set<std::string> scanned;                       // executable mappings seen
+  std::vector<std::pair<uint64_t, uint64_t>> sanitizer_code;  // start and end of those with a sanitizer's runtime
 };
 
 // The futexes that the death of a thread wakes: set_tid_address(2), set_robust_list(2).
@@ -429,6 +432,9 @@ struct NodeReports {
   PauseBudget pause_budget;
   bool has_threads = false;          // a process has started a second thread
   bool has_paused = false;
+  bool has_sanitizer = false;        // a process has mapped a sanitizer's runtime
+  std::map<std::pair<uint32_t, int>, SanitizerStream> sanitizer_streams;  // by thread ordinal and file descriptor
+  std::vector<std::string> sanitizer_reports;                             // complete, and not yet in a StepResult
   std::set<std::string> written_xml; // of a user's command: the .xml files that it opened to write, and its reports
   std::set<std::string> connects;    // of a user's command: the first addresses that it connected to
   std::set<std::string> unsupported; // the system calls and options that gyre has rejected, and Linux may accept

@@ -37,6 +37,7 @@ struct ProcessWork {
   bool is_sought = false;           // gyre has tried to install the work counter
   bool has_waited = false;          // for its parent to set a timeout
   int64_t real_time = 0;            // ns of real CPU time at its last system call, with HostConfig::charges_real_time
+  int64_t preempted_time = 0;       // ns of real CPU time in computations that the wall clock has preempted
   // By the address of each instruction of the counting code, which no unwind table describes.
   std::map<uint64_t, CodeOrigin> origins;
   std::shared_ptr<KnownLoops> loops;  // nullptr until a thread is found in a spin loop (compute/known_loops.h)

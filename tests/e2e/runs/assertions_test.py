@@ -45,11 +45,16 @@ class Assertions(runs.RunsTestCase):
 
     def test_sweep(self):
         done = self.gyre("sweep", *ECHO, "--fixed", "--seeds", "1-3", "--db", "all.db", "--", "python", status=1)
-        Message("assertions-no-run-met", unmet=UNMET).assert_in(done.out)
         Message("assertion-fewer-four-requests").assert_in(done.out)
         covered = self.gyre("sweep", "coverage", "all.db", status=0).out
         Message("none-assertion", unmet=UNMET).assert_in(covered)
         Message("assertion-sometimes-three").assert_in(covered)
+
+    def test_a_sweep_passes_only_if_some_seed_satisfies_each_assertion(self):
+        done = self.gyre("sweep", *ECHO[:4], "--nodes", "n1", "--fixed", "--seeds", "1-2", "--json", "--", "python", status=2)
+        Message("assertions-no-run-met", unmet=UNMET).assert_in(done.out)
+        self.assertEqual({each["subject"]: each["state"] for each in done.json()["obligations"] if each["name"] == "assertion"},
+                         {"a thousand requests": "unchecked", "fewer than four requests": "met", "three requests": "met"})
 
 
 if __name__ == "__main__":

@@ -62,8 +62,8 @@ class BadReplies(runs.RunsTestCase):
                           "--bin", os.path.join(runs.HERE, "bad_reply.py"), "--", fault, workload, status=status)
                 findings = json.loads(self.read("store/latest/results.json"))["findings"]
                 self.assertTrue(findings, fault)
-                self.assertEqual({finding["kind"] for finding in findings}, {kind}, findings)
-                self.assertEqual({finding["invalidates"] for finding in findings}, {not told})
+                self.assertEqual({finding["kind"] for finding in findings} - {"more-findings"}, {kind}, findings)
+                self.assertEqual({finding["invalidates"] for finding in findings if finding["kind"] == kind}, {not told})
                 self.assertEqual(runs.timeless(findings[0]["text"]).split("\n")[0], text)
                 if not told:
                     summary = json.loads(self.read("store/latest/run.json"))["result"]["text"]

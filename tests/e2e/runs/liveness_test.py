@@ -133,6 +133,42 @@ class Causes(LivenessCase):
         self.gyre("replay", "--bisect", "--nearby", 2, "bug.json", status=0)
 
 
+class Obligations(LivenessCase):
+    def unmet(self, flaw, *options, status):
+        result = self.run_node(FLAWS, flaw, "--json", *options, status=status).json()
+        self.assertTrue(all(each["evidence"] for each in result["obligations"]))
+        self.assertEqual(result["obligations"], json.loads(self.read("store/latest/results.json"))["obligations"])
+        return {each["name"]: each["state"] for each in result["obligations"] if each["state"] != "met"}
+
+    def test_a_follower_must_answer(self):
+        self.assertEqual(self.unmet("n1 follows", "--node-count", 2, status=0), {})
+        self.assertEqual(self.unmet("n1 drops", "--node-count", 2, status=1), {"nodes": "violated"})
+
+    def test_a_node_is_not_a_follower_if_it_has_served_together_with_another(self):
+        self.assertEqual(self.unmet("n1 gives up", "--node-count", 2, "--rate", 20, status=1), {"nodes": "violated"})
+
+    def test_an_old_leader_may_follow_after_both_have_served(self):
+        self.write("faults", '{"at": "0s", "f": "pause", "nodes": ["n0"], "for": "0.1s"}\n')
+        self.assertEqual(self.unmet("n1 gives up", "--node-count", 2, "--rate", 20, "--faults", "faults", status=0), {})
+
+    def test_an_error_without_a_code_is_not_an_answer(self):
+        self.assertEqual(self.unmet("omits the code", status=1), {"operations": "violated", "nodes": "unchecked"})
+
+    def test_a_crash_does_not_hide_the_history(self):
+        self.assertEqual(self.unmet("repeats and aborts", status=1),
+                         {"processes": "violated", "history": "violated", "operations": "unchecked", "nodes": "unchecked"})
+
+
+class Budget(LivenessCase):
+    @runs.slow
+    def test_a_busy_loop_ends_at_the_same_point_each_time_and_names_its_line(self):
+        node = ("test", "-w", "echo", "--bin", f"{STOPS}/busy.py", "--node-count", 1, "--time-limit", 3600, "--seed", 1, "--json",
+                "--", "reads", "node")
+        first, second = (self.gyre(*node, status=2, timeout=900).json() for _ in range(2))
+        self.assertEqual((first["reason"], first["digest"]), ("work-limit", second["digest"]))
+        self.assertRegex(first["text"], marked_lines("busy.py", "reads"))
+
+
 class Servers(LivenessCase):
     # Like Go's servers, it probes silent connections. Each handler after the first sleeps for as long as the argument says.
     SERVER = """#!/usr/bin/python3 -BS
@@ -168,9 +204,6 @@ class Warnings(LivenessCase):
         kinds = [finding["kind"] for finding in self.findings()]
         self.assertEqual(printed.count("\nWarning: "), len(kinds), printed)
         return kinds
-
-    def test_a_node_that_answers_nothing(self):
-        self.assertEqual(self.warnings("n1 drops", "--node-count", 2), ["silent-node"])
 
     def test_a_thread_that_the_node_does_not_need(self):
         self.assertEqual(self.warnings("loses a thread"), ["thread-died"])

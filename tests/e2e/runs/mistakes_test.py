@@ -14,7 +14,7 @@ from golden import Message
 MISTAKES = [
     ("no-flush", "echo", 1, Message("setup-failed-read-init-2")),
     ("no-loop", "echo", 1, Message("setup-failed-read-stdin-loop")),
-    ("ignores", "echo", 2, Message("no-success-no-echo")),
+    ("ignores", "echo", 1, Message("no-success-no-echo")),
     ("same-ends", "echo", 1, Message("bad-line-client-though-reply-2")),
     ("no-newline", "echo", 1, Message("setup-failed-without-newline-end")),
     ("no-reply-to", "echo", 1, Message("setup-failed-no-reply-set")),

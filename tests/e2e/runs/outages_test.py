@@ -133,7 +133,7 @@ class Nodes(runs.RunsTestCase):
         self.assertIn("no-success", self.gyre("test", *run, "--seed", 1, status=2).out)
         cut_at("0.5s")
         Message("excused-operation").assert_in(self.gyre("test", *run, "--seed", 2, status=0).out)
-        self.assertEqual({op["f"] for op in self.history() if op["type"] == "ok"}, {"read", "write"})
+        self.assertEqual({op["f"] for op in self.history() if op["type"] == "ok" and not op.get("recovery")}, {"read", "write"})
         Message("never-succeeded-in-sweep").assert_in(self.gyre("sweep", *run, "--fixed", "--seeds", "2-3", status=2).out)
 
     def test_bad_options(self):

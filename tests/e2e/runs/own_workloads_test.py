@@ -152,7 +152,7 @@ class Checks(OwnWorkloadTestCase):
                 pass
             """
         options = ("--node-count", 1, "--faults", "faults", "--recover-within", 5)
-        self.run_own(body % "gyre.Fail('sold out')", *options, status=0)
+        self.assertIn("sold", self.run_own(body % "gyre.Fail('sold out')", *options, status=2).out)
         self.assertIn("no-recovery", self.run_own(body % "TimeoutError()", *options, status=1).out)
 
     @runs.long

@@ -32,6 +32,22 @@ POSTS = """
             connection.sendall(b'POST /charges/%d HTTP/1.0\\r\\nX-Try: 1\\r\\nContent-Length: 26\\r\\n\\r\\n{"password": "hunter2-22"}' % op["order"])
             connection.recv(100)
 """
+# Sends HTTP to port 80, the start of TLS to port 443, and a datagram. Its last request ends in the middle.
+MIXED_CLIENT = """#!/usr/bin/python3 -BS
+import socket, time
+for node, port, text in ("n0", 80, b"GET /a HTTP/1.0\\r\\n\\r\\n"), ("n1", 443, b"\\x16\\3\\1\\0\\1x"), ("n0", 80, b"GET /b HT"):
+    with socket.create_connection((node, port)) as connection:
+        connection.sendall(text)
+        connection.recv(100)
+socket.socket(type=socket.SOCK_DGRAM).sendto(b"hits:1|c", ("n0", 8125))
+time.sleep(0.1)
+"""
+CRASHING_NODE = """#!/bin/sh
+read -r line
+echo '{"src": "n0", "dest": "c0", "body": {"type": "init_ok", "in_reply_to": 1}}'
+read -r line
+exit 3
+"""
 
 
 class Properties(runs.RunsTestCase):
@@ -129,8 +145,51 @@ class Properties(runs.RunsTestCase):
         self.assertEqual([each["message"] for each in json.loads(self.read("store/latest/results.json"))["assertions"]], ["plain"])
         self.assertEqual(self.gyre("explain", status=0).out.count("workload sends n0 POST /charges/"), 2)
         self.assertIn("paid twice", self.gyre("check", "store/latest", "-w", "./own.py", status=1).out)
-        silent = self.gyre(*options, "-w", "./posts.py", "--properties", "./tickets.py", status=2)
+        of_messages = self.check("pass", fields='event_kinds = ["send"]')
+        silent = self.gyre(*options, "-w", "./posts.py", "--properties", of_messages, status=2)
         Message("no-event-of-the-kind", kind="send").assert_in(silent.out)
+
+    def test_a_property_holds_only_if_it_saw_all_requests_of_its_services(self):
+        self.write("server.py", SERVER, 0o755)
+        self.write("other.py", SERVER.replace("80", "443"), 0o755)
+        self.write("client.py", MIXED_CLIENT, 0o755)
+        live = ("test", "--service", "n0=./server.py", "--service", "n1=./other.py", "--client", "./client.py", "--seed", 1)
+
+        def report(words, services, status, line="pass"):
+            program = self.check(line, fields=f'event_kinds, event_services = ["request"], {services}')
+            return " ".join(self.gyre(*words, "--properties", program, status=status).out.split())
+
+        for words in live, ("check", "store/latest"):
+            report(words, ["n0:80"], 0, 'assert [each["request"] for each in events] == ["GET /a"]')
+            text = report(words, [], 2)
+            Message("requests-not-seen", link="test->n0:8125", cause="gyre does not decode UDP").assert_in(text)
+            self.assertIn("Also incomplete: test->n1:443", text)
+        Message("requests-not-seen", link="test->n1:443", cause="the traffic is encrypted").assert_in(report(words, ["n1"], 2))
+        report(words, ["test->n0:80", "n0->n1"], 0)
+        self.assertIn('"n2", but the run has no node', report(words, ["n0:80", "n2"], 2))
+        self.assertIn("n0:81, but its requests went to port 80", report(words, ["n0:81"], 2))
+        report(words, [], 1, "assert not events")
+        report(words, ["n0:http"], 254)
+        os.remove(self.path("store/latest/gaps.json"))
+        self.assertIn("--store store", report(words, ["n0:80"], 2))
+
+    def test_gyre_run_passes_only_if_some_seed_has_each_required_label(self):
+        program = self.check('gyre.label(events[-1]["text"])', fields='event_kinds, required_labels = ["log"], ["fine"]')
+        for text, status in ("fine", 0), ("other", 2):
+            done = self.gyre("run", "--seeds", "1-2", "--properties", program, "--json", "--", "echo", text, status=status)
+            self.assertEqual(done.json()["obligations"][-1]["state"], "unchecked" if status else "met")
+        Message("no-seed-had-label", label="fine").assert_in(done.out)
+
+    def test_an_early_end_leaves_a_property_unchecked(self):
+        self.write("node.sh", CRASHING_NODE, 0o755)
+        program = self.check("assert False")
+        crash = "-w g-set --bin ./node.sh --node-count 1 --time-limit 1".split()
+        for options, status in (crash, 1), ([*TICKETS, "--max-messages", 10], 2):
+            self.gyre("test", *options, "--seed", 1, "--properties", program, status=status)
+            results = json.loads(self.read("store/latest/results.json"))
+            self.assertEqual(results["properties"]["valid?"], "unknown")
+            self.assertNotIn("events-not-checked", [each["kind"] for each in results["anomalies"]])
+            Message("check-events-after-early-end").assert_in(self.gyre("check", "store/latest", "--properties", program, status=2).out)
 
     @runs.long
     def test_a_sweep_shows_labels_options_and_errors(self):
@@ -142,7 +201,8 @@ class Properties(runs.RunsTestCase):
         gyre.label("always")
         assert all(op["result"] == {"echo": op["echo"]} for op in history if op["outcome"] == "ok")""")
         done = self.gyre("sweep", *TICKETS[2:], "-w", workload, "--seeds", "1-2", "--jobs", 1, "--vary", "latency=1..2",
-                         "--exercised", "out.json", status=0)
+                         "--exercised", "out.json", "--junit", "out.xml", status=2)
+        self.assertRegex(self.read("out.xml"), r'name="label absent"[^>]*>\s*<failure')
         self.assertIn("never  absent\n 100%  always\n 100%  generated\n", done.out)
         Message("no-seed-had-label", label="absent").assert_in(done.out)
         exercised = json.loads(self.read("out.json"))
@@ -183,7 +243,7 @@ class Properties(runs.RunsTestCase):
 
     def test_a_command_has_properties_and_labels(self):
         check = self.check('assert events[-1]["text"] == "fine", "not fine"', fields='event_kinds, required_labels = ["log"], ["absent"]')
-        Message("no-seed-had-label", label="absent").assert_in(self.gyre("run", "--seed", 1, "--properties", check, "--", "echo", "fine", status=0).out)
+        self.assertIn("never  absent", self.gyre("run", "--seed", 1, "--properties", check, "--", "echo", "fine", status=0).out)
         self.assertIn("not fine (own.py:", self.gyre("run", "--seed", 1, "--properties", check, "--", "echo", "bad", status=1).out)
 
     def test_a_stored_run_with_properties_is_not_valid_without_them(self):

@@ -38,11 +38,16 @@ class Sanitizers(runs.RunsTestCase):
             with self.subTest(sanitizer):
                 done = self.gyre("run", "--seed", 1, "--doublecheck", "--", self.build(compiler, sanitizer), "none", status=0)
                 self.assertNotIn("leaky", done.out + done.err)
+                result = self.gyre("run", "--seed", 1, "--json", "--", f"./{sanitizer}", "none", status=0).json()
+                self.assertIn(("sanitizers", "met"), [(each["name"], each["state"]) for each in result["obligations"]])
         for bug, (sanitizer, _, _) in BUGS.items():
             with self.subTest(bug):
-                # The exit status of the sanitized program is lost.
-                script = f"{self.build(compiler, sanitizer)} {bug}; true"
+                # The exit status and the output of the sanitized program are lost.
+                script = f"{self.build(compiler, sanitizer)} {bug} {'2>/dev/null' * (bug != 'leak')}; true"
                 self.assert_reported(self.gyre("run", "--seed", 1, "--", "sh", "-c", script, status=1), bug)
+        script = "ASAN_OPTIONS=log_path=/tmp/report ./address use-after-free; true"
+        self.assert_reported(self.gyre("run", "--seed", 1, "--", "sh", "-c", script, status=1), "use-after-free")
+        self.gyre("run", "--seed", 1, "--", "sh", "-c", "echo 'bugs.c:1:2: runtime error: a quotation' >&2", status=0)
 
     def test_gcc(self):
         self.check_commands("gcc")

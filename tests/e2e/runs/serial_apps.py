@@ -46,13 +46,21 @@ def application(f: str, key: str) -> Any:
             return 429
         time.sleep(0.02)
         last[key] = start
+    if name.startswith("balance"):  # has no lock
+        balance = counts[key]
+        time.sleep(0.03)
+        if f == "add":
+            counts[key] = balance + json.loads(name.split("-")[1])
+        return {"balance": balance} if f == "look" else {}
     with lock:
+        waited = round((time.monotonic() - start) * 1000)
         counts[start // 900] += 1
         if f == "drop" or (name == "limit" and counts[start // 900] > 20):
             return 403 if f == "drop" else 429
         time.sleep(0.03 if name == "duration" and f == "add" else 0)
         counts[key] += f == "add"
-        return {"count": counts[key], "spent": round((time.monotonic() - start) * 1000) if name == "duration" else 0}
+        durations = {"spent": round((time.monotonic() - start) * 1000), "waited": waited}
+        return {"count": counts[key], **(durations if name == "duration" else {})}
 
 
 class Handler(BaseHTTPRequestHandler):

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """A generated service and its workload. usage: serial_service.py node|workload NUMBER [FLAW]
 
-NUMBER decides the operations, the ids and times in their results, and whether the service has a login, a cache, a rate
-limit or a worker. The state of a key is one value in lin-kv. An operation is a compare-and-set, which either retries or
-refuses after a conflict.
+NUMBER decides the operations, their amounts, the ids, times and durations in their results, and whether the service has
+a login, a cache, a rate limit or a worker. The state of a key is one value in lin-kv. An operation is a compare-and-set,
+which either retries or refuses after a conflict.
 """
 
 import hashlib
@@ -33,6 +33,12 @@ now: Any = design.choice([time.time, lambda: int(time.time()), lambda: time.strf
                           lambda: time.strftime("%a, %d %b %Y %H:%M:%S GMT"), lambda: hashlib.sha1(b"%.3f" % time.time()).hexdigest()])
 listing: Any = design.choice([lambda rows: random.sample(rows, len(rows)), lambda rows: {str(row["ref"]): row["seen"] for row in rows}])
 age: Any = design.choice([lambda seconds: 0, lambda seconds: 3600 - int(seconds), lambda seconds: f"{seconds // 60:.0f} minutes ago"])
+# The amounts resemble the durations of requests, in some unit.
+STEP, WORK = design.choice([1, 3, 10, 20, 15_000, 0.01, 0.25]), design.choice([0, 0, 0.03, 0.6])
+duration: Any = design.choice([lambda seconds: None, round, lambda seconds: int(seconds * 1000), lambda seconds: round(seconds * 1e6),
+                               float, lambda seconds: round(seconds, 2), lambda seconds: f"done in {seconds * 1000:.1f}ms"])
+expiry: Any = design.choice([lambda start: None, lambda start: int(start) + 3600, lambda start: round(start + 60 - time.time(), 3)])
+KEEPS_DURATION = design.random() < 0.3
 requests: Any = Counter()
 cache: Any = {}
 last_invoice = int(time.time() * 100) % 10**7
@@ -46,7 +52,7 @@ def apply(kind: str, state: Any) -> Any:
     if kind == "cancel" and state["order"] != "open":
         return None
     ref = new_id()
-    state.update({"add": {SUM: state[SUM] + 3}, "append": {"rows": [*state["rows"], {"ref": ref, "seen": now()}]},
+    state.update({"add": {SUM: state[SUM] + STEP}, "append": {"rows": [*state["rows"], {"ref": ref, "seen": now()}]},
                   "bill": {"bills": state["bills"] + 1}, "cancel": {"order": "cancelled"}, "claim": {"owner": ref},
                   "order": {"order": "open"}, "toggle": {"on": not state["on"]}}.get(kind, {}))
     state["hidden"] = {kind: time.time(), **hidden}
@@ -64,7 +70,7 @@ def look(key: str, state: Any) -> Any:
 def handle(request: Any) -> Any:
     """Yields requests to lin-kv, and returns the response."""
     global last_invoice
-    f, key = request["type"], "all" if flaw == "shared" else request["key"]
+    f, key, start = request["type"], "all" if flaw == "shared" else request["key"], time.time()
     requests[time.time() // 60] += 1
     if HAS_LIMIT and requests[time.time() // 60] > LIMIT:
         return {"type": "error", "code": 11, "text": f"too many requests, try again in {60 - time.time() % 60:.0f}s"}
@@ -76,10 +82,15 @@ def handle(request: Any) -> Any:
         if state["order"] == "open" and state["hidden"]["order"] // TICK < time.time() // TICK:
             state["order"] = "shipped"
         if f == "look":
-            return {} if flaw == "blind" else look(key, state)
+            if flaw in ("blind", "times"):
+                return {"status": "ok", "seen": max(state["hidden"].values(), default=0)} if flaw == "times" else {}
+            return {**look(key, state), "took": duration(time.time() - start)}
+        time.sleep(WORK)
         result = apply(KINDS[f], state)
         if result is None:
             return {"type": "error", "code": 22}
+        if KEEPS_DURATION:
+            state["spent"] = duration(time.time() - start)
         if flaw == "random":
             state["luck"] = random.choice([200, 500])
         # The only mistake of a split `bill` is the number of its invoice.
@@ -91,7 +102,7 @@ def handle(request: Any) -> Any:
             if KINDS[f] == "bill":
                 last_invoice = invoice if is_split else last_invoice + 1
                 result["invoice"] = f"INV-{last_invoice:08}"
-            return result
+            return {**result, "took": duration(time.time() - start), "expires": expiry(start)}
         if (REFUSES and not is_split) or flaw == "error":
             return {"type": "error", "code": 13 if flaw == "error" else 30}
 

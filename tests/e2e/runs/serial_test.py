@@ -66,7 +66,11 @@ class Serial(runs.RunsTestCase):
         self.assertRegex(self.app("cooldown", 1), "Concurrent add and add .* instead of <refused>")
 
     def test_the_duration_of_a_request_may_differ(self):
-        self.assertRegex(self.app("duration", 0), r"Masked as ids or times: add\.spent")
+        self.assertRegex(self.app("duration", 0), r"Masked as ids or times: add\.spent, add\.waited")
+
+    def test_an_amount_is_not_a_duration(self):
+        for amount in 10, 0.01:
+            self.assertIn(f"look.balance is {amount} instead of {2 * amount}", self.app(f"balance-{amount}", 1))
 
     def test_a_job_that_overtakes_its_operation(self):
         self.assertIn("add races with its own background work", self.app("early-job", 1, "db", "worker"))
@@ -103,6 +107,7 @@ class Serial(runs.RunsTestCase):
     def test_a_workload_that_checks_nothing_is_unknown(self):
         self.assertIn("on other keys have changed an observation: look.", flat(self.generated(1, "shared", status=2).out))
         self.assertIn("No operation changed the result of an observation", flat(self.generated(1, "blind", status=2).out))
+        self.assertRegex(flat(self.generated(1, "times", status=2).out), r"apart from ids and times \([^)]*look\.seen")
 
     def test_a_partial_operation_and_its_exemption(self):
         self.assertIn("neither whole nor absent", flat(self.generated(2, "halves", "--nemesis", "kill", status=1).out))

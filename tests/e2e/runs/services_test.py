@@ -110,6 +110,13 @@ class Services(runs.RunsTestCase):
                 done = self.run_stack(*options, "--json", worker=code, fault=KILL, status=1 if anomaly else 0)
                 self.assertEqual(done.json()["anomaly"], anomaly)
 
+    def test_an_expected_exit(self):
+        allowed = ("--supervise", "worker", "--expected-exit")
+        self.run_stack(*allowed, "worker=SIGABRT", worker="os.abort()", fault=KILL, status=0)
+        self.run_stack(*allowed, "worker=3", worker="os.abort()", fault=KILL, status=1)
+        for value, text in ("worker", "needs a service and a status"), ("db=3", "nothing restarts db"), ("dv=3", "no node 'dv'"):
+            self.assertIn(text, self.run_stack(*allowed, value, status=254).err)
+
     def test_cuts_interrupt_each_new_connection_later(self):
         self.run_stack(fault={"at": "0s", "f": "start-resets", "nodes": ["worker"], "cuts": [1, 3, 5]})
         self.assertEqual(re.findall(r"lost after (\d+)", self.log("worker"))[1:], ["0", "1", "2"])

@@ -66,6 +66,13 @@ class Tax(unittest.TestCase):
     def test_rounding(self):
         self.assertEqual(int(0.29 * 100), 29)
 """
+# Truncates each echo. Variants of the shrunk failure have one request, so only a fresh seed reaches the 15th.
+ECHO = NODE % """import itertools
+count = itertools.count()
+def handle(f):
+    if next(count) == 15:
+        pass
+    return {} if f == "init" else {"echo": body["echo"][:5]}"""
 
 
 class Case(StackTestCase):
@@ -186,7 +193,8 @@ class Replays(Case):
         self.write("test_tax.py", SUITE + "    def test_token(self):\n        self.assertTrue(__import__('os').urandom(1)[0] < 128)\n")
         self.save("""for seed in $(seq 20); do gyre test --service 'a=sleep 99' --client 'python3 -BS -m unittest' --seed $seed
                      grep -q failures=2 store/latest/node-logs/* && break; done""")
-        self.assertIn("the saved run fails differently", " ".join(self.sh("sed -i s/int/round/ test_tax.py && gyre replay seeds/bug.json --nearby 4").split()))
+        printed = " ".join(self.sh("sed -i s/int/round/ test_tax.py && gyre replay seeds/bug.json --nearby 4", 1).split())
+        self.assertRegex(printed, "the saved run fails differently.*The saved failure is gone")
 
     @runs.long
     def test_the_scenario_meets_a_saved_crash(self):
@@ -203,6 +211,52 @@ class Replays(Case):
         self.write("test.sh", '[ "$(od -An -N1 /dev/zero)" = 1 ] || { echo "error: no token"; exit 1; }\n')
         self.save("gyre run --seed 1 -- sh test.sh")
         self.assertIn("did far less", self.sh("sed -i '1i exit 0' test.sh && gyre replay seeds/bug.json"))
+
+
+class Fixes(Case):
+    """A fix holds if no run of its replay has a failure, except one that another seed file has."""
+
+    def setUp(self):
+        super().setUp()
+        self.write("node", ECHO, 0o755)
+        self.write("gyre.toml", '[default]\nworkload = "echo"\nbin = "./node"\nnode-count = 1\nrate = 30\ntime-limit = 1\n')
+        self.sh("gyre test --seed 1; gyre shrink -j1 --time-budget 600; gyre save store/latest seeds/bug.json --regression --nearby 0")
+
+    def fix(self, side_effect):
+        self.write("node", ECHO.replace("[:5]", "").replace("pass", side_effect), 0o755)
+
+    def replay(self, words, status, state):
+        result = self.json_of(f"gyre replay {words} --nearby 1", status)
+        result = result.get("files", [result])[0]
+        self.assertEqual([each["state"] for each in result["obligations"] if each["name"] == "fix"], [state])
+        return result
+
+    def test_a_new_failure(self):
+        self.fix("1 / 0")
+        crash = self.replay("seeds", 4, "violated")["store"]
+        self.assertIn("ZeroDivisionError", self.sh(f"gyre explain {crash}"))
+        self.replay("store/latest", 1, "violated")
+        self.assertIn("The saved failure is gone.", self.sh("gyre replay seeds/bug.json --nearby 1", 1))
+        self.assertIn("That run: gyre explain", self.sh("gyre save --update seeds/bug.json --nearby 1", 3))
+        self.sh("gyre replay seeds/bug.json --nearby 1 --bisect")
+        self.sh(f"gyre save {crash} seeds/crash.json --nearby 0")
+        for place in "seeds", "store/latest":
+            self.replay(place, 0, "met")
+
+    def test_an_unknown_fresh_seed(self):
+        self.fix("while True: send('n0', type='again'); sys.stdin.readline()")
+        self.sh("echo 'max-messages = 500' >>gyre.toml")
+        result = self.replay("seeds/bug.json", 2, "unchecked")
+        self.assertRegex(result["variants"]["not_exercised"], "is unknown")
+        self.sh(f"gyre replay {result['variants']['store']}", 2)
+
+    def test_a_sweep_reports_a_saved_scenario_that_fails_differently(self):
+        [operation] = json.loads(self.read("seeds/bug.json"))["config"]["operations"]
+        self.fix("pass")
+        self.write("seeds/bug.json", self.read("seeds/bug.json").replace(operation["value"], "a rare text"))
+        self.sh("gyre sweep --seeds 1-1")
+        self.write("node", self.read("node").replace("    reply =", "    assert 'a rare text' not in line\n    reply ="), 0o755)
+        self.assertIn("seeds/bug.json fails differently", self.sh("gyre sweep --seeds 1-1", 1))
 
 
 if __name__ == "__main__":

@@ -269,7 +269,7 @@ gyre.main(Work)
 """, 0o755)
         shutil.copy(os.path.join(runs.ROOT, "workloads/sdk/workload/gyre.py"), self.path("gyre.py"))
         self.gyre("test", "-w", "./work.py", "--serve", "./server.py", "--node-count", "2", "--time-limit", "1", "--seed", "1",
-                  status=1 if exits else 2)
+                  "--recover-within", 0, status=1 if exits else 2)
         return json.loads(self.read("store/latest/run.json"))["result"]
 
     def test_a_crash_cancels_the_final_phase(self):

@@ -18,3 +18,5 @@ test('web_packets', find_program('python3'), args: files('packets_test.py'), env
   suite: 'page', priority: 1)
 test('web_waterfall', find_program('python3'), args: files('waterfall_test.py'), env: serve_env, depends: serve_targets, timeout: 1800,
   suite: 'page', priority: 1)
+test('web_verdicts', find_program('python3'), args: files('verdicts_test.py'), env: serve_env, depends: serve_targets,
+  timeout: 600, suite: 'page', priority: 1)

@@ -111,13 +111,14 @@ SweepFacts Swept(const char* name, std::string_view states, const char* program 
   facts.workload = "lin-kv";
   facts.program = program;
   facts.settings = settings;
+  facts.version = name;
   facts.bugs = {{"stale", 0, 0, "", ""}, {"lost", 0, 0, "", ""}};
   for (size_t i = 0; i < states.size(); ++i) {
     const char c = states[i];
     if (c == '.') continue;
     const SeedState state = c == 'v' ? SeedState::kValid : c == 'u' ? SeedState::kUnknown : SeedState::kInvalid;
     facts.seeds.push_back({i + 1, state, c == 'I'});
-    if (state == SeedState::kInvalid) ++facts.bugs[c == 'I'].count;
+    if (state != SeedState::kValid) ++facts.bugs[c == 'I'].count;
   }
   std::erase_if(facts.bugs, [](const SweptBug& bug) { return bug.count == 0; });
   if (facts.bugs.size() == 1) {
@@ -142,6 +143,8 @@ TEST_CASE("what became of a program: the same seeds of the same settings are com
       {"vvi", "vvv", "broke"},        {"vii", "vvi", "got worse"},   {"vvi", "iii", "got better"},
       {"vvv", "ivv", "is fixed"},     {"vvv", "vvv", "still passes"}, {"ivv", "vvi", "still fails"},
       {"...i", "vvv.", "fails"},      {"...v", "iii.", "passes"},
+      {"uuu", "iii", "is unknown"},   {"vvu", "vvv", "is unknown"},  {"iuu", "iii", "still fails"},
+      {"vvv", "uuu", "passes"},       {"iii", "uuu", "fails"},       {"v..", "vii", "passes"},
       {"vvviii", "vvv", "fails"}};  // on seeds that the other did not try
   for (const Case& each : kCases) {
     CAPTURE(each.now);
@@ -164,6 +167,27 @@ TEST_CASE("what became of a program: the same seeds of the same settings are com
   CHECK(*both.AsArray()[0].Find("program") == Json("b"));
   CHECK(*both.AsArray()[1].Find("change") == Json("is fixed"));
   CHECK(News({}).AsArray().empty());
+}
+
+TEST_CASE("the sweeps of an unchanged program add up") {
+  struct Case {
+    const char* now;
+    const char* before;
+    const char* news;
+  };
+  constexpr Case kCases[] = {{".v..", "vviI", "still fails: 2 of 4"}, {"...v", "iii.", "still fails: 3 of 4"},
+                             {"..i.", "vvii", "still fails: 2 of 4"}, {"v...", "vuuu", "is unknown: 0 of 4"},
+                             {"..v.", "vvii", "is fixed: 0 of 1"}};  // an imported file has changed
+  for (const Case& each : kCases) {
+    SweepFacts now = Swept("2", each.now);
+    now.version = "1";
+    const Json news = News({now, Swept("1", each.before)}).AsArray()[0];
+    CHECK(Concat(news.StringField("change"), ": ", news.IntField("failing"), " of ", news.IntField("tried")) ==
+          each.news);
+    int64_t failing = news.IntField("failing") + news.IntField("unknown");
+    for (const Json& bug : news.ArrayField("bugs")) failing -= bug.IntField("count");
+    CHECK(failing == 0);
+  }
 }
 
 TEST_CASE("a seed has the same column in all sweeps, however many there are") {
@@ -215,6 +239,23 @@ TEST_CASE("sweeps are read as they grow, by whole lines") {
   CHECK(Listed(runs).Find("runs")->AsArray().empty());
   std::filesystem::remove_all(store.root() + "/sweeps");
   CHECK(list.Json() == R"({"programs":[],"damaged":[]})");
+}
+
+TEST_CASE("valid seeds pass only if the sweep has met its obligations") {
+  constexpr std::pair<const char*, const char*> kCases[] = {
+      {"", "valid"},
+      {R"("obligations":[])", "valid"},
+      {R"("obligations":[{"name":"label","state":"met","evidence":"","subject":"a"}])", "valid"},
+      {R"("obligations":[{"name":"label","state":"unchecked","evidence":"","subject":"a"}])", "unknown"},
+      {R"("obligations":[{"name":"label","state":"violated","evidence":"","subject":"a"}])", "invalid"},
+      {R"("obligations":7)", "unknown"}};
+  const Store store;
+  for (const auto& [field, verdict] : kCases) {
+    store.Write("sweeps/1-echo.jsonl",
+                Concat(kHead, "\n", R"({"seed":1,"state":"valid","exercised":{)", field, "}}\n"));
+    const Json json = *ParseJson(SweepList(store.root()).Json());
+    CHECK(json.ArrayField("programs")[0].StringField("verdict") == verdict);
+  }
 }
 
 TEST_CASE("a request finds the records of sweeps and nothing else") {

@@ -27,7 +27,7 @@ HOST_VALUES = ["sim/host/source/line_report.h"] + [f"sim/host/tracee/{name}.h" f
 SIM = LAYERS + ["sim", "sim/host", "sim/host/debug", "sim/services"] + HOST_VALUES
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/serial", "checkers/transactions"]
 NODE = ["sim/init/fault_command.h", "sim/init/random_key.h", "sim/nodes", "sim/voidstar",
-        "sim/test_output/report_options.h"]
+        "sim/test_output/report_options.h", "sim/test_output/sanitizer_report.h"]
 # The rooms of the host, each of which may include those before it.
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "compute", "pauses", "machine",
                                         "threads", "start", "snapshot", "debug")]

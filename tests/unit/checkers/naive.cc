@@ -66,7 +66,8 @@ SetState Reduce(const History& history) {
     if (!IsClient(op)) continue;
     if (op.f == Atom("add") && op.type == OpType::kInvoke) {
       state.elements[op.value] = Element();
-      state.added.insert(op.value);
+      const bool fails = history.pair(i) != History::kNone && history[history.pair(i)].type == OpType::kFail;
+      if (!fails) state.added.insert(op.value);
     } else if (op.f == Atom("add") && op.type == OpType::kOk) {
       const auto found = state.elements.find(op.value);
       if (found != state.elements.end() && found->second.known == nullptr) found->second.known = &op;

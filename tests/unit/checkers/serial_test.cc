@@ -68,5 +68,49 @@ TEST_CASE("serial: the runs decide what a value is, and not its form") {
   }
 }
 
+// `runs` has one item for each run: its mode, and the field "n" of its second result and of its observation.
+Verdict VerdictOfRuns(const std::string& runs) {
+  SerialTrial trial = {.kind = std::string(kRaceTrial), .is_symmetric = true, .has_ended = true};
+  const Json items = *ParseJson("[" + runs + "]");
+  for (const Json& item : items.AsArray()) {
+    const Json::Array& row = item.AsArray();
+    const Instant start = Instant() + Seconds(static_cast<int64_t>(trial.runs.size()));
+    const auto call = [&](const char* f, const Json& n) {
+      return TrialCall{f, {}, 0, start, start + Milliseconds(31), OpType::kOk, Json::ObjectOf({{"n", n}})};
+    };
+    const auto mode = static_cast<RunMode>(row[0].AsString()[0]);
+    KeyRun run = {TrialKey(0, trial.runs.size(), mode, "ab"), mode, "ab", {call("add", row[1]), call("add", row[1])}};
+    run.observations.push_back({{call("look", row[2])}});
+    trial.runs.push_back(std::move(run));
+  }
+  const SerialOptions options;
+  SerialJudge judge(&options);
+  judge.Add(trial);
+  return judge.Result();
+}
+
+TEST_CASE("serial: a value is a duration only if each slowed run changes it") {
+  const std::string race = R"(["s", 10, 2], ["s", 10, 2], ["c", 25, 2])";
+  const struct {
+    const char* what;
+    std::string runs;
+    Validity valid;
+  } kCases[] = {
+      {"no experiment", race, Validity::kInvalid},
+      {"an amount", race + R"(, ["d", 10, 2], ["d", 10, 2])", Validity::kInvalid},
+      {"a duration", race + R"(, ["d", 11, 2], ["d", 14, 2])", Validity::kValid},
+      {"a coarse duration", race + R"(, ["d", 10, 2], ["d", 25, 2], ["d", 50, 2])", Validity::kValid},
+      {"the fallback after a timeout", race + R"(, ["d", 0, 2], ["d", 0, 2])", Validity::kInvalid},
+      {"a duration next to a lost update", race + R"(, ["c", 25, 1], ["d", 11, 2], ["d", 14, 2])", Validity::kInvalid},
+      {"only durations", R"(["s", 10, 2], ["s", 10, 2], ["c", 25, 1], ["d", 11, 3], ["d", 14, 6])", Validity::kUnknown},
+  };
+  for (const auto& row : kCases) {
+    CAPTURE(std::string(row.what));
+    CHECK(VerdictOfRuns(row.runs).valid == row.valid);
+  }
+  CHECK(VerdictOfRuns(kCases[6].runs).details.Find("error")->AsString() ==
+        "the responses have only ids and times (add.n, look.n), so nothing was checked");
+}
+
 }  // namespace
 }  // namespace gyre::serial_test

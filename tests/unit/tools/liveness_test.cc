@@ -46,10 +46,59 @@ TEST_CASE("a logged error has the innermost line outside libraries") {
   CHECK(ErrorsOf("request failed\n  see above\n").empty());
 }
 
+// The logs are those of Java 17, Python 3.11, Ruby 3.1, Rust 1.95, Go 1.19 and Node.js, without some frames.
+TEST_CASE("a message of Java or JavaScript may have several lines") {
+  const std::string death = "Exception in thread \"Thread-0\" java.lang.IllegalStateException: ";
+  const std::string frames = "\tat T.work(T.java:2)\n\tat java.base/java.lang.Thread.run(Thread.java:840)\n";
+  const std::string died = "died T.java:2 work: java.lang.IllegalStateException: ";
+  const std::string cause = "Caused by: java.io.IOException: cause\nsecond\n\tat T.read(T.java:9)\n\t... 2 more\n";
+  CHECK(ErrorsOf(death + "dup\n  Detail: k\n\nHint: x\n" + frames + cause) == died + "dup Detail: k Hint: x");
+  CHECK(ErrorsOf(death + "\nExpected: 1\n  but: 2\n\n" + frames) == died + "Expected: 1 but: 2");
+  CHECK(ErrorsOf(death + "bad\n at [Source: x; line: 1]\n" + frames) == died + "bad at [Source: x; line: 1]");
+  CHECK(ErrorsOf("Exception in thread \"a\" T$1: no trace\nb\n" + death + "x\n" + frames) ==
+        "died :0 : T$1: no trace" + died + "x");
+  CHECK(ErrorsOf("Error: earlier\nError: one\n  two\n    at load (/app/a.js:4:2)\n") ==
+        "logged a.js:4 load: Error: one two");
+}
+
+TEST_CASE("a message of Python may have several lines") {
+  const std::string death = "Exception in thread Thread-1 (a):\n";
+  const std::string trace = "Traceback (most recent call last):\n  File \"/app/t.py\", line 2, in a\n";
+  const std::string link = "\nThe above exception was the direct cause of the following exception:\n\n";
+  const std::string error = "ValueError: one\n  two\n\nthree\n";
+  CHECK(ErrorsOf(death + trace + error + trace + "E\n") == "died t.py:2 a: ValueError: onelogged t.py:2 a: E");
+  CHECK(ErrorsOf(death + trace + error + link + trace + "KeyError: 1\n") == "died t.py:2 a: KeyError: 1");
+  CHECK(ErrorsOf(death + error + link + trace + "KeyError: 1\n") == "died t.py:2 a: KeyError: 1");
+  CHECK(ErrorsOf(death + trace + "ValueError: \nsecond\n") == "died t.py:2 a: ValueError: second");
+  CHECK(ErrorsOf("Task exception was never retrieved\nfuture: <Task finished exception=E\nF>\n" + trace + error) ==
+        "died t.py:2 a: ValueError: one");
+  CHECK(ErrorsOf(death + "  + Exception Group Traceback (most recent call last):\n"
+                         "  |   File \"/app/t.py\", line 7, in d\n  | ExceptionGroup: g\nh (1 sub-exception)\n") ==
+        "died t.py:7 d: ExceptionGroup: g");
+}
+
+TEST_CASE("a message of Ruby, Rust or Go may have several lines") {
+  const std::string ruby = "#<Thread:0x1 t.rb:2 run> terminated with exception (report_on_exception is true):\n";
+  CHECK(ErrorsOf(ruby + "t.rb:1:in `w': one (KeyError)\n  two\n\tfrom t.rb:2\n") == "died t.rb:1 : one (KeyError)");
+  CHECK(ErrorsOf(ruby + "t.rb:1:in `w':  (KeyError)\ntwo\n\tfrom t.rb:2\n") == "died t.rb:1 : two (KeyError)");
+  const std::string rust = "thread '<unnamed>' (21585) panicked at ";
+  const std::string backtrace = "stack backtrace:\n   0: begin_panic\n             at /rustc/5/panicking.rs:761:5\n";
+  CHECK(ErrorsOf(rust + "t.rs:1:40:\none\n  two\n" + backtrace) == "died t.rs:1 : one");
+  CHECK(ErrorsOf(rust + "t.rs:1:40:\n\ntwo\n" + backtrace) == "died t.rs:1 : two");
+  CHECK(ErrorsOf(rust + "'one\n  two', src/main.rs:7:5\n") == "died main.rs:7 : one");  // before Rust 1.73
+  const std::string go =
+      "goroutine 1 [running]:\npanic({0x4, 0x4})\n\t/usr/lib/go/src/runtime/panic.go:884 +0x212\n"
+      "main.w(...)\n\t/app/t.go:3\n";
+  CHECK(ErrorsOf("panic serving x: one\n  two\n" + go) == "logged t.go:3 w: panic serving x: one");
+  CHECK(ErrorsOf("recovered: one\ntwo\n" + go + "failed\n" + go) ==
+        "logged t.go:3 w: recovered: onelogged t.go:3 w: failed");
+}
+
 TEST_CASE("a trace that ends anywhere is safe to read") {
   const std::string log =
       "thread 'a' panicked at a.rs:1:1:\nx\ngoroutine 1 [running]:\npanic()\n\t/a.go:1\nE\n    at (:\n"
-      "Traceback (most recent call last):\n  File \"\nE\n\nan exception\n\nTraceback (most recent call last):\n";
+      "Traceback (most recent call last):\n  File \"\nE\n\nThe above exception was\n\n"
+      "Traceback (most recent call last):\n";
   for (size_t size = 0; size <= log.size(); ++size) CHECK(LoggedErrorsIn(log.substr(0, size)).size() <= 4);
 }
 

@@ -113,6 +113,7 @@ Words RandomLine(const std::vector<std::string>& programs, Draw& draw) {
   const Described<RunConfig> described;
   for (const OptionEntry& entry : described.entries()) {
     const std::string name = entry.spec.name;
+    if (name == "expected-exit") continue;  // needs a service that restarts
     if (name == "workload" || name == "bin" || draw.Below(5) > 0) continue;
     // The first needs a compose file, and the second excludes an interval.
     const bool has_interval = std::find(words.begin(), words.end(), "--nemesis-interval") != words.end();

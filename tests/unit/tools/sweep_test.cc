@@ -191,7 +191,7 @@ TEST_CASE("a sweep's record in the store") {
     CHECK(name.find("-echo") == 15);
     CHECK(*ReadFile(store + "/sweeps/" + name) ==
           R"({"gyre-sweep":1,"workload":"echo","program":"echo.py","settings":"5f","first":1,"last":9,)"
-          R"("command":"gyre sweep -w echo --seeds 1-9","varies":""})"
+          R"("command":"gyre sweep -w echo --seeds 1-9","varies":"","version":""})"
           "\n"
           R"({"seed":1,"state":"valid"})"
           "\n"

@@ -58,7 +58,7 @@ def run(gyre, words, places):
     with tempfile.TemporaryDirectory(prefix="gyre-runs-") as scratch:
         done = subprocess.run([gyre] + words, cwd=scratch, capture_output=True, text=True, errors="replace",
                               timeout=120, check=False)
-    errors = re.sub(r"(?m)^gyre: \w+ is a shim of .*\n", "", done.stderr)  # on some machines
+    errors = re.sub(r"(?m)^(gyre: \w+ is a shim of|progress:) .*\n", "", done.stderr)  # on some machines
     text = done.stdout + ("[stderr]\n" + errors if errors else "")
     return done.returncode, normalized(text, places + [(scratch, "SCRATCH")]) + f"[status {done.returncode}]\n"
 

@@ -10,6 +10,7 @@
 #include "tools/secrets/detection.h"
 #include "tools/secrets/masking.h"
 #include "tools/secrets/value_masker.h"
+#include "tools/wire/decode.h"
 #include "tools/wire/postgresql_values.h"
 #include "tools/wire/sql_comments.h"
 
@@ -24,6 +25,25 @@ TEST_CASE("a connection that ends anywhere shows no credentials") {
   for (const SampleConversation& sample : SampleConversations()) {
     for (size_t size = 0; size < sample.turns.size(); ++size)
       CHECK(DecodeTurns(sample.turns.substr(0, size)).find("hunt") == std::string::npos);
+  }
+}
+
+TEST_CASE("a connection has a gap unless all of it was decoded") {
+  for (const auto& [turns, gap] : SampleGaps()) {
+    const std::string shown = absl::CEscape(turns.substr(0, 300));
+    CHECK_MESSAGE(DecodeConversation(ConversationOf(turns)).gap == gap, shown);
+  }
+}
+
+TEST_CASE("a connection that ends anywhere after its first message has no gap") {
+  for (const auto& [turns, gap] : SampleGaps()) {
+    // A protocol is recognized by the first message of each side.
+    const size_t known = turns.find("~~", turns.starts_with("~~") ? turns.find("~~", 2) + 2 : 0);
+    for (size_t size = known; gap == WireGap::kNone && size < turns.size(); ++size) {
+      const std::string start = turns.substr(0, size);
+      const std::string shown = absl::CEscape(start);
+      if (!start.ends_with('~')) CHECK_MESSAGE(DecodeConversation(ConversationOf(start)).gap == gap, shown);
+    }
   }
 }
 

@@ -149,13 +149,65 @@ std::vector<SampleConversation> SampleConversations() {
   };
 }
 
-std::string DecodeTurns(std::string_view turns) {
+std::vector<std::pair<std::string, WireGap>> SampleGaps() {
+  using enum WireGap;
+  const std::string get = "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
+  const std::string ok = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
+  const std::string hello = "\x16\3\1\0\1x"s;
+  const std::string ssl_request = PgMessage("", "\x04\xd2\x16\x2f");
+  const std::string query = PgMessage("Q", "BEGIN\0"s);
+  const std::string greeting = "~~" + MysqlPacket(0, "\n8.0\0\1\0\0\0saltsalt\0\xff\xff!\2\0\0\0"s) + "~~";
+  const std::string mysql_ok = MysqlPacket(1, "\0\0\0\2\0\0\0"s);
+  const std::string login = greeting + MysqlPacket(1, "\0\2"s + std::string(32, '\0')) + "~~" + mysql_ok + "~~";
+  const std::string http2 = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" +
+                            Http2Frame(1, 4, 1, "\x83\x84" + HpackHeader("content-type", "application/grpc"));
+  return {
+      {GrpcSample().turns, kNone},
+      {MysqlSample().turns, kNone},
+      {PostgresqlSample().turns, kNone},
+      {PgBinarySample().turns, kNone},
+      {get + "~~" + ok + "~~" + get + "~~" + ok, kNone},
+      {"*1\r\n$4\r\nPING\r\n~~+PONG\r\n~~*2\r\n$3\r\nGET\r\n$1\r\nk\r\n~~$1\r\nv\r\n", kNone},
+      // Clients give up, and servers close idle connections.
+      {get + "~~" + ok + "HTTP/1.1 408 Timeout\r\n\r\n~~" + get, kNone},
+      {AfterPgLogin("~~" + PgMessage("E", "SFATAL\0\0"s) + "~~" + query + query, "").turns, kNone},
+      {PgMessage("", "\x04\xd2\x16\x2e_pid_key"), kNone},
+      {login + MysqlPacket(0, "\3COMMIT") + MysqlPacket(0, "\1") + "~~" + mysql_ok, kNone},
+      {login + MysqlPacket(0, "\3COMMIT") + "~~" + mysql_ok + MysqlPacket(0, "\xff\x87\7killed"), kNone},
+      {"~~" + Http2Frame(4, 0, 0, ""), kNone},
+      {hello, kEncrypted},
+      {ssl_request + "~~S~~" + hello, kEncrypted},
+      {greeting + MysqlPacket(1, "\0\x0a"s + std::string(30, '\0')) + hello, kEncrypted},
+      {greeting + MysqlPacket(1, "\x20\2"s + std::string(32, '\0')), kCompressed},
+      {get + "~~HTTP/1.0 200 OK\r\nContent-Encoding: br\r\n\r\n\x0b\1\x80ok\3", kCompressed},
+      {http2 + Http2Frame(0, 1, 1, "\1\0\0\0\1x"s), kCompressed},
+      {http2 + "~~" + Http2Frame(5, 4, 1, "\0\0\0\2"s), kUndecoded},
+      {get + "~~HTTP/1.1 101 Go\r\n\r\n\x81\2hi", kUndecoded},
+      {get + "~~" + ok + "more", kUndecoded},
+      {"*1\r\n$4\r\nPING\r\n~~+PONG\r\n~~FLUSHALL\r\n", kUndecoded},
+      {"*1\r\n$4\r\nPING\r\n~~+PONG\r\n+more\r\n", kUndecoded},
+      {CopySample().turns, kSkipped},
+      {login + MysqlPacket(0, "\xfa\1\0\0\0bulk"s) + "~~" + mysql_ok, kSkipped},
+      {get + "~~HTTP/1.0 200 OK\r\n\r\n" + std::string(kMaxWireText + 1, 'x'), kCut},
+      {get + "~~HTTP/1.0 200 OK\r\n\r\n" + std::string(17, '\1'), kBinary},
+      {"GET /key\r\n", kUnknownProtocol},
+      {"\0\0\1\0abcd"s, kUnknownProtocol},
+      {"~~INFO {}\r\n", kUnknownProtocol},
+  };
+}
+
+Conversation ConversationOf(std::string_view turns) {
   Conversation conversation;
   bool is_client = false;
   for (const absl::string_view turn : absl::StrSplit(ToAbsl(turns), "~~")) {
     is_client = !is_client;
     if (!turn.empty()) is_client ? conversation.ClientSends(ToStd(turn)) : conversation.ServerSends(ToStd(turn));
   }
+  return conversation;
+}
+
+std::string DecodeTurns(std::string_view turns) {
+  const Conversation conversation = ConversationOf(turns);
   const DecodedConversation decoded = DecodeConversation(conversation);
   std::string text(decoded.protocol);
   for (const auto& [request, response, is_one_way, is_undecoded, cancel] : decoded.exchanges) {

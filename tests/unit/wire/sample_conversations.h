@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "tools/wire/exchange.h"
@@ -15,6 +16,11 @@ struct SampleConversation {
 };
 
 std::vector<SampleConversation> SampleConversations();
+
+// Conversations with the reason why their exchanges do not show everything, or with kNone.
+std::vector<std::pair<std::string, WireGap>> SampleGaps();
+
+Conversation ConversationOf(std::string_view turns);
 
 // Returns the protocol, and a line "request|body => response|body" for each exchange, with "!" after an error, and
 // "?" where the decoder has stopped. CHECKs what must hold for any input.

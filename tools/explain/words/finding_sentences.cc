@@ -142,6 +142,7 @@ constexpr Sentence kSentences[] = {
     {"no-tests", Lead::kNone, "The test runner ran no test, so nothing was checked. Check the command's filter."},
     {"more-findings", Lead::kName,
      "has {count} findings of kind {kind}. The first {listed} are listed here, and the journal has all of them."},
+    {"expected-exit", Lead::kName, "[{exited}]{at}, as --expected-exit allows. It restarts." LAST_LINES},
     {"restarted-by-policy", Lead::kName, "[{exited}]{at} after a fault. Its restart policy restarts it." LAST_LINES},
     {"service-ended", Lead::kName, "[{exited}]{at}: {error}" LAST_LINES},
     {"unread-line", Lead::kName, "has not read stdin since {read_ns}, and 1 line is unread"},
@@ -175,7 +176,7 @@ constexpr Sentence kSentences[] = {
      "The last {f} that worked began at {served_ns}. The last fault ended at {healed_ns}." RECOVERY_LIMIT},
     {"node-never-recovers", Lead::kName,
      "[did not recover] from the faults: {f} still fails there {seconds} s after they ended, with: {error}\n"
-     "Other nodes work. All {attempts} attempts after the run failed at this node.\n"
+     "All {attempts} attempts after the run failed at this node.\n"
      "Its last {f} that worked began at {served_ns}. The last fault ended at {healed_ns}." RECOVERY_LIMIT},
     {"stops-answering", Lead::kNone,
      "{f} [stopped working]< at {only_at}>< for client {client}>, and now fails with: {error}\n"
@@ -184,6 +185,10 @@ constexpr Sentence kSentences[] = {
     {"never-answers", Lead::kNone,
      "{f} [never worked]< at {only_at}>, and fails with: {error}\n"
      "All {attempts} attempts after the run failed too." RECOVERY_LIMIT},
+    {"keeps-failing", Lead::kNone,
+     "{f} [still fails]< at {only_at}>< for client {client}> after {seconds} s without faults, with: {error}\n"
+     "gyre cannot tell whether that is correct. In a workload program, return a correct refusal as a result, which "
+     "its checks then see." RECOVERY_LIMIT},
     {"ignores-request", Lead::kName,
      "has [not responded] to a request {seconds} s after the load ended." RECOVERY_LIMIT},
     {"test-hangs", Lead::kNone, "the test [did not finish]." RECOVERY_LIMIT},
@@ -411,9 +416,15 @@ constexpr Sentence kSentences[] = {
      ". They seem to trigger each other in an endless loop. Does a node forward a message that it has already seen? To "
      "let the run continue, raise --max-messages."},
     {"storm", Lead::kNone,
-     "the run has been invalid since {since_ns}, and {sent} messages have been sent since then<, {an_operation} per "
-     "operation>. " BUSIEST ". Look for a node that sends several messages for each one it receives."},
+     "the run is already invalid, and its messages keep triggering each other. " BUSIEST
+     " of {sent}. Look for a node that sends several messages for each one it receives."},
     {"until", Lead::kNone, "it reached the requested stop time of {until_ns}"},
+    {"work-limit", Lead::kNone,
+     "the run used up its budget of work. {work}. Look for an endless loop there. If this work is intended, raise "
+     "--max-messages."},
+    {"work-limit-of-command", Lead::kNone,
+     "the run used up its budget of work. {work}. Look for an endless loop there. If this work is intended, raise "
+     "--time-limit."},
     // A sentence that is already complete.
     {"text", Lead::kNone, "{text}"},
 };

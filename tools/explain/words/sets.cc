@@ -34,6 +34,7 @@ constexpr AnomalyRow kSetAnomalies[] = {
      "it.",
      AddFirstRead},
     {"unexpected", "the last read, by {by read}, returned elements that were [never added]: {set elements}"},
+    {"unexpected", "{if failed}{by read} read element {element}, although its add by {by add} [failed]."},
     // The root cause is that the node changed the element's type, so report that first.
     {"unexpected", "{if changes-type}{change element}",
      " As a result, {by read} read element {element}, which had never been added."},

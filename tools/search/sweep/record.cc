@@ -60,7 +60,8 @@ absl::StatusOr<std::unique_ptr<SweepRecord>> SweepRecord::Create(const std::stri
                                      {"first", subject.seeds.first},
                                      {"last", subject.seeds.last},
                                      {"command", subject.command},
-                                     {"varies", subject.varies}});
+                                     {"varies", subject.varies},
+                                     {"version", subject.version}});
   (*file)->Append(first.Dump() + "\n");
   if (absl::Status status = (*file)->Flush(); !status.ok()) return status;
   return std::unique_ptr<SweepRecord>(new SweepRecord(store, *std::move(file)));

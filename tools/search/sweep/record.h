@@ -1,6 +1,6 @@
 // SweepRecord: how each seed of a sweep ended, in the store, for `gyre serve` to draw as a grid: a file of JSON lines,
 // STORE/sweeps/<time>-<workload>.jsonl. Its first line is {"gyre-sweep": 1, "workload", "program", "settings", "first",
-// "last", "command", "varies"};
+// "last", "command", "varies", "version"};
 // each other {"seed", "state"} and, unless the state is "valid", "group", "text", "replay" and, if it was stored,
 // "run". It grows as seeds end, so a reader finds whole lines and perhaps the beginning of one. One thread.
 #pragma once
@@ -24,6 +24,7 @@ struct SweepSubject {
   std::string command;
   SeedRange seeds;
   std::string varies = {};  // SettingsDigest of the run before seeds draw options; empty: they draw none
+  std::string version = {};  // ProgramFiles::digest
 };
 
 // Identifies a configuration, but for its seed.

@@ -1,5 +1,6 @@
 // The part of a sweep's page that says what the sweep tested: labels, services, operations, errors, the plan and options.
 import {el, visible} from "./dom.js";
+import {obligationList} from "./obligations.js";
 
 const MAX_VALUES = 8;  // of one drawn option; more are shown as a range
 
@@ -28,6 +29,7 @@ const MAX_VALUES = 8;  // of one drawn option; more are shown as a range
  * @property {string[]} [untried_outages]
  * @property {number} [tried_pairs]
  * @property {string[]} [faults_left_out]
+ * @property {import("./obligations.js").Obligation[]} [obligations]
  */
 
 /**
@@ -92,13 +94,18 @@ function errorTable(errors) {
  * Some seeds carry a summary of all seeds up to them.
  * @param {{state: string, exercised?: Exercised}[]} outcomes
  */
+export function latestSummary(outcomes) {
+  return outcomes.flatMap((outcome) => outcome.exercised ?? []).sort((a, b) => b.seeds - a.seeds)[0];
+}
+
+/** @param {{state: string, exercised?: Exercised}[]} outcomes */
 export function exercisedSection(outcomes) {
-  const summaries = outcomes.flatMap((outcome) => outcome.exercised ?? []);
-  const latest = summaries.sort((a, b) => b.seeds - a.seeds)[0];
+  const latest = latestSummary(outcomes);
   if (!latest) return null;
   const hasFailure = outcomes.some((outcome) => outcome.state === "invalid");
   return [
     el("h2", {}, latest.seeds === outcomes.length ? "Tested" : `Tested by the first ${latest.seeds} seeds`),
+    obligationList(latest.obligations),
     latest.warning && !hasFailure ? el("p", {class: "words"}, `Warning: ${visible(latest.warning)}`) : null,
     table(["label", "seeds"], (latest.labels ?? []).map(({name, seeds}) => [name, share(seeds, latest.seeds)])),
     table(["service", "faults", "longest outage", "reaction"], latest.services.map((service) => [

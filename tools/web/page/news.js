@@ -1,6 +1,7 @@
 // What became of each program since its sweep before: a sentence, and for each program its sweeps, one above the other, with
 // the same seed in the same column, and its failures in groups.
 import {el, replace, seedText, svg, visible} from "./dom.js";
+import {obligationList} from "./obligations.js";
 
 const COLUMN = ["tried", "failing", "unknown", "bugs", "first"];
 const WIDEST = 24;   // px of a column
@@ -25,9 +26,17 @@ function shortly(sweep) {
   return day === today ? time.slice(0, 5) : new Date(`${day}T12:00`).toLocaleDateString("en", {day: "numeric", month: "short"});
 }
 
-const colour = (program) => program.wrong ? "wrong" : "right";
+const colour = (program) => program.verdict === "unknown" ? "unknown" : program.wrong ? "wrong" : "right";
 const changed = (program) => program.compared > 0 && !program.same;
 const nameOf = (program) => visible(program.program || program.workload);
+
+// "2 of 8 seeds fail, 1 is unknown"
+function resultsOf({tried, failing, unknown}) {
+  const parts = [[failing, "fails", "fail"], [unknown, "is unknown", "are unknown"]].filter(([number]) => number);
+  if (!parts.length) return tried === 1 ? "the seed is valid" : `all ${count(tried, "seed")} are valid`;
+  return parts.map(([number, one, many], i) =>
+    `${number.toLocaleString("en")} ${i ? "" : `of ${count(tried, "seed")} `}${number === 1 ? one : many}`).join(", ");
+}
 
 // The columns of a sweep, joined where there is no room for each.
 function columnsOf(sweep, join) {
@@ -59,20 +68,18 @@ class Program {
     this.element = el("section", {class: "program"},
       el("h2", {}, nameOf(program), program.program ? el("span", {class: "quiet"}, visible(program.workload)) : null,
         el("em", {class: colour(program)}, program.change), this.sum),
-      el("div", {class: "fields"}, this.rows.map(({element}) => element)), bugs, more);
+      el("div", {class: "fields"}, this.rows.map(({element}) => element)), obligationList(program.obligations), bugs, more);
   }
 
   summary() {
-    const {tried, failing, compared, failed, before, stride} = this.program;
-    const now = failing ? `${failing.toLocaleString("en")} of ${count(tried, "seed")} ${failing === 1 ? "fails" : "fail"}`
-      : `${tried === 1 ? "the seed passes" : `all ${count(tried, "seed")} pass`}`;
+    const {tried, compared, failed, before, stride} = this.program;
     const then = before ? `; ${compared === tried ? "" : `of the ${compared.toLocaleString("en")} in both sweeps, `}${failed.toLocaleString("en")} failed before` : "";
-    return `${now}${then}${stride > 1 ? `; ${stride.toLocaleString("en")} seeds per column` : ""}`;
+    return `${resultsOf(this.program)}${then}${stride > 1 ? `; ${stride.toLocaleString("en")} seeds per column` : ""}`;
   }
 
   row(sweep, i) {
     const field = el("a", {class: "field", href: `/sweep/${encodeURIComponent(sweep.name)}`,
-      "aria-label": `sweep of ${when(sweep)}: ${sweep.failing} of ${count(sweep.tried, "seed")} fail`});
+      "aria-label": `sweep of ${when(sweep)}: ${resultsOf(sweep)}`});
     const row = {sweep, field, columns: [], element: el("div", {class: i ? "sweep older" : "sweep"},
       el("span", {class: "quiet", title: visible(sweep.command)}, shortly(sweep), sweep.comparable ? "" : ", different options"), field)};
     field.addEventListener("pointermove", (event) => this.tell(row, this.at(row, event)));
@@ -94,7 +101,7 @@ class Program {
     const state = column.failing ? "fails" : column.unknown ? "unknown" : "valid";
     const kinds = this.program.bugs.filter((_, i) => column.bugs & (1 << i)).map((bug) => visible(bug.kind)).join(", ");
     const first = seedText(column.first, row.sweep.varied);
-    replace(this.sum, el("b", {}, column.tried === 1 ? `seed ${first} ` : `${column.failing} of ${count(column.tried, "seed")} fail, starting at ${first} `),
+    replace(this.sum, el("b", {}, column.tried === 1 ? `seed ${first} ` : `${resultsOf(column)}, starting at ${first} `),
       column.tried === 1 ? state : "", kinds ? `: ${kinds}` : "");
   }
 
@@ -128,7 +135,7 @@ class Program {
   bug(bug, i) {
     const point = (chosen) => () => { this.chosen = chosen; this.draw(this.width); };
     const address = bug.run ? `/run/${bug.run.split("/").map(encodeURIComponent).join("/")}`
-      : `/sweep/${encodeURIComponent(this.program.sweeps[0].name)}#seed=${bug.seed}`;
+      : `/sweep/${encodeURIComponent(bug.sweep ?? this.program.sweeps[0].name)}#seed=${bug.seed}`;
     return el("a", {class: "bug", href: address, onpointerenter: point(i), onpointerleave: point(null), onfocus: point(i), onblur: point(null)},
       el("b", {}, bug.count.toLocaleString("en")), el("span", {class: "words"}, visible(bug.text || bug.kind),
         el("span", {class: "quiet"}, ` ${visible(bug.kind)}${bug.new ? ", new" : ""}`)), el("span", {class: "more"}, `seed ${seedText(bug.seed, this.program.sweeps[0].varied)}`));
@@ -151,10 +158,11 @@ export class News {
     if (text === this.text) return;
     this.text = text;
     this.element.hidden = !programs.length && !damaged.length;
-    const told = programs.some(changed) ? programs.filter(changed) : programs.filter(({wrong}) => wrong);
+    const told = programs.filter((program) => changed(program) || program.verdict !== "valid");
     const named = told.slice(0, NAMED).map((program, i) => [i ? ", " : "", `${nameOf(program)} `, el("em", {class: colour(program)}, program.change)]);
     const others = told.length - NAMED;
-    replace(this.headline, named.length ? [named, others > 0 ? `, and ${others} more` : "", "."] : "All programs pass.");
+    replace(this.headline, named.length ? [named, others > 0 ? `, and ${others} more` : "", "."]
+      : damaged.length ? "A sweep cannot be read." : "All programs pass.");
     const kinds = programs.some(({bugs}) => bugs.length);
     replace(this.note, programs.some(changed) ? "Compared with the previous sweep, on the same seeds. " : programs.some(({compared}) => compared) ? "No change since the previous sweep. " : "",
       kinds ? "Failures are grouped by kind. A group may contain more than one bug." : "");

@@ -6,6 +6,7 @@ import {Details} from "./details.js";
 import {link} from "./list.js";
 import {Diagram} from "./diagram.js";
 import {Moment} from "./moment.js";
+import {obligationList} from "./obligations.js";
 import {StoryView} from "./story.js";
 import {View} from "./view.js";
 import {bytes, el, replace, seconds, seedText, verdictOf, visible} from "./dom.js";
@@ -219,7 +220,7 @@ export async function showRun(app, id) {
   const isTold = await showStory(run, story, told);
   if (isTold) await painted();  // the rest takes longer to make than the story
   const anomalies = new Anomalies(run).element;
-  replace(whole, isTold ? el("h1", {}, "The whole run") : null, facts(run),
+  replace(whole, isTold ? el("h1", {}, "The whole run") : null, facts(run), obligationList(run.stored.results?.obligations),
     isTold ? el("details", {id: "found"}, el("summary", {}, "All anomalies"), anomalies) : anomalies, findings(run), pictures, configuration(run), files(run));
   app.append(whole);
   await showPictures(run, pictures, overview);

@@ -2,9 +2,10 @@
 // again while it grows.
 import {getLines} from "./api.js";
 import {el, replace, seedText, visible} from "./dom.js";
-import {exercisedSection} from "./exercised.js";
+import {exercisedSection, latestSummary} from "./exercised.js";
 import {link} from "./list.js";
 import {when} from "./news.js";
+import {verdictOfObligations} from "./obligations.js";
 import {readAddress} from "./address.js";
 
 const REFRESH = 5000;    // ms
@@ -54,8 +55,11 @@ class Sweep {
     replace(this.title, `${visible(head.workload)}, seeds ${seedText(head.first, head.varies)} to ${seedText(head.last, head.varies)}`);
     replace(this.command, visible(head.command));
     const counts = STATES.map((state) => [state, outcomes.filter((outcome) => outcome.state === state).length]).filter(([, count]) => count);
+    const verdict = verdictOfObligations(latestSummary(outcomes)?.obligations) ?? "valid";
+    const isUnmet = verdict !== "valid" && outcomes.every((outcome) => outcome.state === "valid");
     replace(this.summary, `${when({name: this.name})}: ${outcomes.length} of ${head.last - head.first + 1} seeds finished: `,
-      counts.map(([state, count], i) => [i ? ", " : "", el("span", {class: `verdict ${state}`}, `${count} ${state}`)]));
+      counts.map(([state, count], i) => [i ? ", " : "", el("span", {class: `verdict ${state}`}, `${count} ${state}`)]),
+      isUnmet ? [". The sweep is ", el("span", {class: `verdict ${verdict}`}, verdict), ": an obligation is not met."] : null);
     replace(this.groups, this.groupCards());
     replace(this.exercised, exercisedSection(outcomes));
     const shown = outcomes.filter((outcome) => !this.state || outcome.state === this.state);

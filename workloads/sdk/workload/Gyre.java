@@ -170,7 +170,9 @@ public final class Gyre {
         protected List<Class<? extends Throwable>> definite = List.of();
         /** The kinds of events that checkEvents gets. Empty: all. */
         protected List<String> eventKinds = List.of();
-        /** A sweep warns about each of these that no seed counts. */
+        /** The services that checkEvents is about, such as "db" or "db:5432". Empty: all. */
+        protected List<String> eventServices = List.of();
+        /** A sweep passes only if some seed counts each of these. */
         protected List<String> requiredLabels = List.of();
 
         protected Op generate(Draw draw) { throw new UnsupportedOperationException(); }
@@ -366,7 +368,7 @@ public final class Gyre {
         return object("version", 1, "methods", methods, "initial", workload.initial, "timed", workload.timed,
                 "final", workload.finalOps, "checker", workload.checker, "checker_options", workload.checkerOptions,
                 "nodes", workload.nodes, "keep_clients", workload.keepClients, "event_kinds", workload.eventKinds,
-                "required_labels", workload.requiredLabels);
+                "event_services", workload.eventServices, "required_labels", workload.requiredLabels);
     }
 
     private static Op violationIn(Workload<?> workload, List<Op> history) {

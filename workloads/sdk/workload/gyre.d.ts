@@ -83,7 +83,9 @@ export declare class Workload<Op extends { f: string } = { f: string; [name: str
   definite: readonly string[];
   /** The kinds of events that `checkEvents` gets. Empty: all. */
   eventKinds: readonly string[];
-  /** A sweep warns about each of these that no seed counts. */
+  /** The services that `checkEvents` is about: 'db', 'app->db:5432'. Empty: all. */
+  eventServices: readonly string[];
+  /** A sweep passes only if some seed counts each of these. */
   requiredLabels: readonly string[];
 
   generate?(draw: Draw<Op, Result>): Op;

@@ -84,7 +84,8 @@ type Workload[S any] struct {
 
 	CheckEvents    func(events []Op) *Violation
 	EventKinds     []string // The kinds of events that CheckEvents gets; by default all.
-	RequiredLabels []string // A sweep warns about each of these that no seed counts.
+	EventServices  []string // The services that CheckEvents is about, as "db" or "app->db:5432"; by default all.
+	RequiredLabels []string // A sweep passes only if some seed counts each of these.
 }
 
 // Violation is the result of a check that fails.
@@ -429,7 +430,7 @@ func (w Workload[S]) describe() Op {
 	}
 	return Op{"version": 1, "methods": methods, "initial": w.Initial, "timed": w.Timed, "final": w.Final,
 		"checker": w.Checker, "checker_options": w.CheckerOptions, "nodes": w.Nodes, "keep_clients": w.KeepClients,
-		"event_kinds": w.EventKinds, "required_labels": w.RequiredLabels}
+		"event_kinds": w.EventKinds, "event_services": w.EventServices, "required_labels": w.RequiredLabels}
 }
 
 func (w Workload[S]) violationIn(history []Op) *Violation {

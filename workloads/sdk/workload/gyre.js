@@ -136,7 +136,8 @@ class Workload {
   nodes = []; // The nodes that clients use. Inside the simulation, gyre fills it in if it is empty.
   definite = []; // Codes of errors of invoke, or of their causes, that count as Fail: 'ECONNREFUSED'.
   eventKinds = []; // The kinds of events that checkEvents gets. Empty: all.
-  requiredLabels = []; // A sweep warns about each of these that no seed counts.
+  eventServices = []; // The services that checkEvents is about: 'db', 'app->db:5432'. Empty: all.
+  requiredLabels = []; // A sweep passes only if some seed counts each of these.
 
   // For step, if the system is free to pick any of the options. gyre tries all of them.
   choose(options) {
@@ -224,7 +225,7 @@ function serveModel(workload) {
       const { initial, timed, final, checker, checkerOptions, nodes, keepClients } = workload;
       const methods = Object.keys(names).filter((name) => workload[name]).map((name) => names[name]);
       const renamed = { checker_options: checkerOptions, keep_clients: keepClients,
-        event_kinds: workload.eventKinds, required_labels: workload.requiredLabels };
+        event_kinds: workload.eventKinds, event_services: workload.eventServices, required_labels: workload.requiredLabels };
       const files = Object.keys(load.cache).filter((file) => !file.includes('/node_modules/'));
       return { workload: { version: 1, methods, initial, timed, final, checker, nodes, files, ...renamed } };
     },

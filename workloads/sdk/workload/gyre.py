@@ -41,7 +41,8 @@ else:
 
 ANY = object()  # As the expected result of `step`: every result is allowed.
 _METHODS = ("generate", "invoke", "step", "check", "check_final", "check_events")
-_FIELDS = ("timed", "final", "checker", "checker_options", "nodes", "keep_clients", "event_kinds", "required_labels")
+_FIELDS = ("timed", "final", "checker", "checker_options", "nodes", "keep_clients", "event_kinds", "event_services",
+           "required_labels")
 _NAMES = (*_METHODS, *_FIELDS, "close_client", "connect", "definite", "initial", "setup")
 _TEXT_PARTS = ("a", "b", "Z", "0", "-1", " ", "'", '"', "\\", "%", "/", "..", "<b>", "&", ";", "\n", "\0", "null",
                "\xe9", "\xdf", "\u65e5\u672c", "\U0001f600", "e\u0301", "\u202e")
@@ -127,7 +128,8 @@ class Workload:
     definite: tuple[type[BaseException], ...] = ()  # Exceptions of `invoke`, or their causes, that count as Fail.
     keep_clients = False  # Whether a client lives through an unknown outcome. Set it to test a library that reconnects.
     event_kinds: Sequence[str] = ()  # The kinds of events that `check_events` gets. Empty: all.
-    required_labels: Sequence[str] = ()  # A sweep warns about each of these that no seed counts.
+    event_services: Sequence[str] = ()  # The services that `check_events` is about: "db", "app->db:5432". Empty: all.
+    required_labels: Sequence[str] = ()  # A sweep passes only if some seed counts each of these.
     _ask: Ask
 
     def choose(self, options: Sequence[Any]) -> Any:

@@ -234,7 +234,12 @@ impl Workload {
         self.with("event_kinds", kinds.to_vec())
     }
 
-    /// A sweep warns about each of these that no seed counts.
+    /// The services that `check_events` is about, as `db` or `app->db:5432`; by default all.
+    pub fn event_services(self, services: &[&str]) -> Self {
+        self.with("event_services", services.to_vec())
+    }
+
+    /// A sweep passes only if some seed counts each of these.
     pub fn required_labels(self, names: &[&str]) -> Self {
         self.with("required_labels", names.to_vec())
     }

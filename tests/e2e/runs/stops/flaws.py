@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """A node of unique-ids with one flaw, named by its argument. A flaw that needs no fault shows from the third request on."""
 import json
+import os
 import socket
 import sys
 import threading
@@ -32,8 +33,10 @@ def watch(peer: str) -> None:
             time.sleep(0 if FLAW == "hammers" else 0.1)
 
 
-def error_of(count: int) -> str:
+def error_of(name: str, count: int) -> str:
     """An empty text means that the node works."""
+    if name == "n1" and (FLAW == "n1 follows" or (FLAW == "n1 gives up" and count > 10)):
+        return "not the leader"
     if FLAW == "relapses":
         return "leader lost" if 10 < time.monotonic() - STARTED_AT < 18 else ""
     return FLAW.removeprefix("fails with ") if FLAW.startswith("fails with ") and count >= 3 else ""
@@ -52,8 +55,12 @@ def on_request(name: str, peer: str, count: int, client: str, request: dict[str,
         threading.Thread(target=lambda: threading.Event().wait(), daemon=True).start()  # the pile line
     elif FLAW == "blocks" and count == 3:
         threading.Event().wait()  # the blocked line
-    elif error_of(count):
-        send(name, client, {**reply, "type": "error", "code": 11, "text": error_of(count)})
+    elif FLAW == "omits the code" and count >= 3:
+        send(name, client, {**reply, "type": "error"})
+    elif FLAW == "repeats and aborts":
+        send(name, client, {**reply, "id": 1}) if count <= 3 else os.abort()
+    elif error_of(name, count):
+        send(name, client, {**reply, "type": "error", "code": 11, "text": error_of(name, count)})
     elif not (FLAW == "n1 drops" and name == "n1") and not (FLAW == "beats and drops" and count >= 3):
         send(name, client, reply)
     if FLAW == "loses a thread" and count == 3:

@@ -8,6 +8,7 @@ import java.util.Map;
 public final class Tickets extends Gyre.Workload<Object> {
     Tickets() {
         eventKinds = List.of("send");
+        eventServices = List.of("n0", "n1");
         requiredLabels = List.of("a ticket is claimed");
     }
 

@@ -130,13 +130,14 @@ class Conformance:
     def test_description(self):
         description = self.start_model()[1]({"type": "describe"})["workload"]
         self.assertEqual(set(description.pop("methods")) - {"model_lines"}, {"generate", "invoke", "step", "check", "check_final"})
-        self.assertEqual([description.pop(name, None) or [] for name in ("event_kinds", "required_labels")], [[], []])
+        self.assertEqual([description.pop(name, None) or [] for name in ("event_kinds", "event_services", "required_labels")], [[], [], []])
         description.pop("files", None)
         self.assertEqual(description, {"version": 1, "initial": {"n": 0}, "timed": True, "keep_clients": True, "final": [{"f": "total"}],
                                        "nodes": ["up"], "checker": "set", "checker_options": {"strict": True}})
 
     def test_draws_and_labels(self):
         ask = self.start_model(self.tickets)[1]
+        self.assertEqual(ask({"type": "describe", "has_events": True})["workload"]["event_services"], ["n0", "n1"])
         message = ask({"type": "generate", "index": 0})
         for bound, value in DRAWS:
             self.assertEqual(message, {"draw": bound})

@@ -25,5 +25,5 @@ func checkEvents(events []Op) *Violation {
 
 func main() {
 	Workload[any]{Generate: generate, CheckEvents: checkEvents, EventKinds: []string{"send"},
-		RequiredLabels: []string{"a ticket is claimed"}}.Main()
+		EventServices: []string{"n0", "n1"}, RequiredLabels: []string{"a ticket is claimed"}}.Main()
 }

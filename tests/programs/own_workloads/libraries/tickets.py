@@ -8,6 +8,7 @@ import gyre
 
 class Tickets(gyre.Workload):
     event_kinds = ["send"]
+    event_services = ["n0", "n1"]
     required_labels = ["a ticket is claimed"]
 
     def generate(self, draw: gyre.Draw) -> gyre.Op:

@@ -29,6 +29,7 @@ fn main() {
         .generate(generate)
         .check_events(check_events)
         .event_kinds(&["send"])
+        .event_services(&["n0", "n1"])
         .required_labels(&["a ticket is claimed"])
         .run()
 }

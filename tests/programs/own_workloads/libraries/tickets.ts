@@ -3,6 +3,7 @@ import * as gyre from './gyre.js';
 
 class Tickets extends gyre.Workload {
   eventKinds = ['send'];
+  eventServices = ['n0', 'n1'];
   requiredLabels = ['a ticket is claimed'];
 
   generate(draw: gyre.Draw) {

@@ -1,0 +1,73 @@
+// A sanitizer intercepts the C library, so its runtime has its own system call instructions. A write from the code of a
+// file that contains such a runtime (code/trap_site_files.h) is therefore the runtime's output. gyre copies those bytes
+// and lets the call proceed. It does not matter which file they go to, or whether the write succeeds.
+//
+// Writes to file descriptors 1 and 2 normally do not stop. In a process with a runtime they do, but such a stop affects
+// neither the schedule nor the call digest.
+//
+// A statically linked C library is in the same file as the runtime, so all writes of such a program are searched.
+#include "sim/host/calls/sanitizer_output.h"
+
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "sim/host/calls/streams.h"
+#include "sim/nodes/node_spec.h"
+
+namespace gyre {
+namespace {
+
+// Go code makes its own system calls too, but on a goroutine's stack. The race detector runs on the thread's stack, and
+// requires Go's heap, which holds the stacks of goroutines, to be in this range.
+bool IsOnGoroutineStack(const Thread& thread) {
+  constexpr uint64_t kHeapStart = 0xc0'0000'0000;
+  constexpr uint64_t kHeapEnd = 0xe0'0000'0000;
+  return thread.regs.stack() >= kHeapStart && thread.regs.stack() < kHeapEnd;
+}
+
+bool IsAlive(const NodeState& node, uint32_t ordinal) {
+  return !node.death.has_value() && !node.stuck.has_value() && std::ranges::any_of(node.threads, [&](const auto& each) {
+    return each->ordinal == ordinal && each->state != ThreadState::kDead;
+  });
+}
+
+}  // namespace
+
+bool IsWriteOfSanitizer(const Call& call) {
+  if (call.nr != SYS_write || IsOnGoroutineStack(call.thread)) return false;
+  const uint64_t address = call.thread.regs.instruction();
+  return std::ranges::any_of(call.thread.process->sanitizer_code,
+                             [&](const auto& range) { return address >= range.first && address < range.second; });
+}
+
+void WatchSanitizer(Call& call) {
+  constexpr uint64_t kMaxBytes = 64 << 10;
+  if (call.thread.process->sanitizer_code.empty()) return;
+  StopAtOutput(call);
+  if (!IsWriteOfSanitizer(call)) return;
+  std::string bytes(std::min(call.args[2], kMaxBytes), '\0');
+  if (!ReadMemory(call.pid(), call.args[1], bytes.data(), bytes.size())) return;
+  // In the middle of a report, the runtime sends requests to its symbolizer through another file descriptor.
+  const std::pair key(call.thread.ordinal, static_cast<int>(call.args[0]));
+  call.node.sanitizer_streams[key].Add(bytes, &call.node.sanitizer_reports);
+}
+
+std::vector<std::string> TakeSanitizerReports(NodeState& node) {
+  for (auto& [key, stream] : node.sanitizer_streams) {
+    if (!IsAlive(node, key.first)) stream.End(&node.sanitizer_reports);
+  }
+  std::erase_if(node.sanitizer_streams, [](const auto& each) { return each.second.is_empty(); });
+  std::vector<std::string> reports = std::exchange(node.sanitizer_reports, {});
+  if (reports.empty() || IsServer(*node.spec)) return reports;
+  // `go test` fails the test that has the race, which says more. So such a report waits for the command's exit status.
+  const bool has_ended = node.death.has_value() || node.stuck.has_value();
+  const bool has_failed = node.death.has_value() && !node.death->by_request && node.death->code != 0;
+  if (!has_ended) std::ranges::copy_if(reports, std::back_inserter(node.sanitizer_reports), IsGoRaceReport);
+  if (!has_ended || has_failed) std::erase_if(reports, IsGoRaceReport);
+  return reports;
+}
+
+}  // namespace gyre

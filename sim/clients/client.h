@@ -29,7 +29,7 @@ struct ReplyFault {
   bool invalidates = true;  // the run; else it is only reported
 };
 
-// What the response to an operation says about the system, from the worst to the best.
+// The class of a response in the recovery check, from the worst to the best.
 enum class Answer : uint8_t {
   kNone,      // silence, a crash error or a malformed reply
   kRefused,   // the node works, but could not serve the request: "not the leader", a conflict

@@ -2,17 +2,21 @@ project('gyre', 'cpp',
   version: '0.1.0',
   license: 'Apache-2.0',
   meson_version: '>=1.0',
-  default_options: ['cpp_std=c++20', 'warning_level=3', 'optimization=2', 'debug=false',
+  default_options: ['warning_level=3', 'optimization=2', 'debug=false',
     # Objects of libraries and programs are compiled alike, so that all can share the precompiled header.
     'b_staticpic=false',
     # Files are compiled together, which makes a first build several times faster.
     'unity=on', 'unity_size=32'])
 
 cpp = meson.get_compiler('cpp')
-# GCC 12 sees overlaps in std::string that are not there (its bug 105651).
-add_project_arguments(cpp.get_supported_arguments('-Wno-restrict'), language: 'cpp')
+if not cpp.compiles('#include <version>\nstatic_assert(_GLIBCXX_RELEASE >= 16);', args: '-std=c++23', name: 'GCC 16')
+  error('gyre needs GCC 16 or later. Put it first in PATH or name it in CXX, and delete the build directory.')
+endif
+# The option cpp_std of Meson 1.0 lacks C++23. Debian's Abseil includes <ciso646>, which has a #warning.
+standard = ['-std=c++23', '-Wno-cpp']
+add_project_arguments(standard, language: 'cpp')
 if cpp.get_id() == 'gcc'
-  # Unlike Clang, GCC also warns of members that a designated initializer omits. CI builds the tests only with Clang.
+  # Unlike Clang, GCC also warns of members that a designated initializer omits.
   add_project_arguments('-Wno-missing-field-initializers', language: 'cpp')
 endif
 if get_option('unity') != 'off'
@@ -98,7 +102,7 @@ if get_option('quick_build') and optimization in ['1', '2']
   cold_optimization = cpp.get_id() == 'gcc' ? 'g' : '0'  # the level that each compiler is fastest at
 endif
 header_flags = [get_option('cpp_args'), '-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE', '-DNOMINMAX', '-pthread', '-Wpedantic',
-  '-std=' + get_option('cpp_std'), '-I@SOURCE_ROOT@', get_option('debug') ? ['-g'] : [],
+  standard, '-I@SOURCE_ROOT@', get_option('debug') ? ['-g'] : [],
   get_option('b_sanitize') == 'none' ? [] : ['-fsanitize=' + get_option('b_sanitize')]]
 # These flags save a fifth of the compile time. With them, Clang optimizes loops about as much as GCC does at -O2.
 lean = ['-fno-exceptions', cpp.get_id() == 'clang' ? ['-fno-unroll-loops', '-fno-vectorize', '-fno-slp-vectorize'] : []]

@@ -221,7 +221,7 @@ bool SaysUnavailable(const Json& error) {
   constexpr std::string_view kDown[] = {"connection refused", "connection-refused", "econnrefused",
                                         "service unavailable", "temporarily-unavailable"};
   const std::string text = absl::AsciiStrToLower(error.Dump());
-  return std::ranges::any_of(kDown, [&](std::string_view part) { return text.find(part) != std::string::npos; });
+  return std::ranges::any_of(kDown, [&](std::string_view part) { return text.contains(part); });
 }
 
 // Sends each operation to the driver. If the program has no `invoke`, the operation is itself a request to the node.

@@ -15,8 +15,8 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
-      - name: Build on Debian 12
-        run: docker run --rm --env GITHUB_REPOSITORY --volume "$PWD:/source" debian:12 sh -c 'apt-get update && /source/tools/release/package /source/dist'
+      - name: Build on Debian 13
+        run: docker run --rm --env GITHUB_REPOSITORY --volume "$PWD:/source" gcc:16-trixie sh -c 'apt-get update && /source/tools/release/package /source/dist'
       - name: Allow user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Try the archive, without root

@@ -120,7 +120,7 @@ bool Project::IsDependency(std::string_view path) const {
   if (Contains(path)) {
     path.remove_prefix(root_.size());
   } else if (std::ranges::any_of(kDependencyPrefixes, [&](std::string_view each) { return path.starts_with(each); }) ||
-             (!path.starts_with('/') && path.find("@v") != std::string_view::npos)) {
+             (!path.starts_with('/') && path.contains("@v"))) {
     return true;  // with -trimpath, Go names a dependency "example.com/kv@v1.2.0/kv.go"
   }
   const auto has = [&](std::string_view pattern) { return HasComponents(path, pattern); };
@@ -132,7 +132,7 @@ bool Project::IsPackage(std::string_view path) const {
   const std::string inside = root_ + "/";
   const auto common = static_cast<size_t>(std::ranges::mismatch(path, inside).in1 - path.begin());
   path.remove_prefix(common == 0 ? 0 : path.rfind('/', common - 1));
-  const auto has = [&](std::string_view part) { return path.find(part) != std::string_view::npos; };
+  const auto has = [&](std::string_view part) { return path.contains(part); };
   return !PackageDirectoryOf(path).empty() || (has("/gems/") && (has("/ruby") || has("/lib/gems/")));
 }
 

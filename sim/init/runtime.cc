@@ -37,7 +37,7 @@ int CheckExecutable(const std::string& program, const std::string& directory) {
     if (stat(whole.c_str(), &status) != 0) return errno;
     return S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0 ? 0 : EACCES;
   };
-  if (program.find('/') != std::string::npos) return check(program);
+  if (program.contains('/')) return check(program);
   const char* const variable = std::getenv("PATH");
   const std::string path = variable == nullptr ? "" : variable;
   for (size_t begin = 0, end = 0; end != std::string::npos; begin = end + 1) {
@@ -58,7 +58,7 @@ struct RuntimeProcess {
 
 // Returns the child's ends. `flags` has t for a terminal, and i for an open stdin.
 ChildStreams OpenStreams(const std::string& flags, RuntimeProcess* process) {
-  if (flags.find('t') != std::string::npos) {
+  if (flags.contains('t')) {
     const int master = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC | O_NONBLOCK);
     unlockpt(master);
     const int terminal = ioctl(master, TIOCGPTPEER, O_RDWR | O_NOCTTY | O_CLOEXEC);

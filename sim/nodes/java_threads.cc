@@ -19,7 +19,6 @@
 namespace gyre {
 namespace {
 
-using test_output::Contains;
 using test_output::TextAfter;
 using test_output::TextBefore;
 
@@ -34,8 +33,8 @@ std::string_view AddressIn(std::string_view line) { return TextBefore(TextAfter(
 // A thread that waits for a condition is parked too, but on another class.
 bool IsWaitForLock(std::string_view line) {
   if (line.starts_with("- waiting to lock ")) return true;
-  return line.starts_with("- parking to wait for ") && Contains(line, "(a java.util.concurrent.locks.") &&
-         !Contains(line, "ConditionObject");
+  return line.starts_with("- parking to wait for ") && line.contains("(a java.util.concurrent.locks.") &&
+         !line.contains("ConditionObject");
 }
 
 DumpedThread ReadDumpedThread(test_output::Lines lines, const std::map<int, InspectedThread>& by_id) {
@@ -54,7 +53,7 @@ DumpedThread ReadDumpedThread(test_output::Lines lines, const std::map<int, Insp
   thread.seen.is_in_users_code = !thread.seen.frames.empty();
   // HotSpot lets one of the threads that wait for a monitor poll it.
   if (!thread.awaited.empty() &&
-      std::ranges::none_of(lines, [](auto line) { return Contains(line, "TIMED_WAITING"); })) {
+      std::ranges::none_of(lines, [](auto line) { return line.contains("TIMED_WAITING"); })) {
     thread.seen.state = InspectedThread::State::kAwaitsLock;
     if (std::exchange(thread.seen.timeout, std::nullopt).has_value()) thread.seen.since.reset();
   }

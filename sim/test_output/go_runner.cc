@@ -29,8 +29,8 @@ std::string GoMessageOf(Lines log) {
   std::string rest;  // the further lines of the last message
   for (const std::string_view line : log) {
     const std::string_view text = Trimmed(line);
-    if (Contains(TextBefore(text, " "), ".go:") && TextBefore(text, " ").ends_with(':')) {
-      messages.emplace_back(Contains(text, " ") ? TextAfter(text, " ") : "");
+    if (TextBefore(text, " ").contains(".go:") && TextBefore(text, " ").ends_with(':')) {
+      messages.emplace_back(text.contains(" ") ? TextAfter(text, " ") : "");
       rest.clear();
     } else if (!messages.empty() && (text.starts_with("Error:") || text.starts_with("Messages:"))) {  // testify
       messages.back() += Concat(messages.back().empty() ? "" : " ", Trimmed(TextAfter(text, ":")));
@@ -102,7 +102,7 @@ class GoPackageReader {
   void ReadLine(std::string_view line) {
     const std::string_view text = Trimmed(line);
     // The result follows a test's own output on the same line, if that output has no final newline.
-    if (Contains(text, kGoFail) && !Contains(text, "\"Action\":")) {
+    if (text.contains(kGoFail) && !text.contains("\"Action\":")) {
       current_ = TextBefore(TextAfter(text, kGoFail), " (");
       failed_.push_back(current_);
       for (size_t end = current_.find('/'); end != std::string_view::npos; end = current_.find('/', end + 1)) {
@@ -153,8 +153,7 @@ TestResults ReadGoJson(Lines lines) {
   };
   std::map<std::string, Package> packages;
   for (const std::string_view line : lines) {
-    const absl::StatusOr<Json> event =
-        line.starts_with('{') && Contains(line, "\"Action\":") ? ParseJson(line) : Json();
+    const absl::StatusOr<Json> event = line.starts_with('{') && line.contains("\"Action\":") ? ParseJson(line) : Json();
     if (!event.ok() || !event->is_object()) continue;
     Package& package = packages[event->StringField("Package")];
     const std::string& test = event->StringField("Test");

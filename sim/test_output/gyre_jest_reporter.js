@@ -1,5 +1,4 @@
 // Reports each test of jest to gyre. Node.js preloads this file, which then hides that option from the tests.
-/* eslint-env node */
 "use strict";
 
 const { writeFileSync } = require("fs");

@@ -1,6 +1,5 @@
 // Reports the files of `node --test` whose process ends before its tests do. Node.js omits such an end from its output
 // if an earlier test of that file has failed. It preloads this file in the runner, and in the process of each file.
-/* eslint-env node */
 "use strict";
 
 const { readdirSync, readFileSync, rmSync, writeFileSync } = require("fs");

@@ -18,7 +18,7 @@ std::string JavaMessageAt(Lines lines, size_t index) {
 TestResults ReadJunit4(Lines lines) {
   TestResults results;
   const size_t list = FindLine(
-      lines, 0, [](std::string_view line) { return line.starts_with("There w") && Contains(line, " failure"); });
+      lines, 0, [](std::string_view line) { return line.starts_with("There w") && line.contains(" failure"); });
   for (const Lines section :
        Sections(lines.subspan(list), [](std::string_view line) { return IndentOf(line) == 0 && IsNumbered(line); })) {
     results.failures.push_back(WithMessage(TextAfter(section[0], ") "), JavaMessageAt(section, 1)));
@@ -43,7 +43,7 @@ TestResults ReadJunit5(Lines lines) {
       },
       [](std::string_view line) { return NumberAfter(line, "["); });
   const auto tests = [&](std::string_view state) {
-    const auto has_state = [&](std::string_view line) { return Contains(line, Concat(" tests ", state, " ")); };
+    const auto has_state = [&](std::string_view line) { return line.contains(Concat(" tests ", state, " ")); };
     return NumberAfter(LineAt(lines, FindLine(lines, 0, has_state)), "[");
   };
   results.extent = tests("started") == tests("found") ? SuiteExtent::kAll : SuiteExtent::kPart;
@@ -54,15 +54,15 @@ TestResults ReadMaven(Lines lines) {
   TestResults results;
   const auto is_heading = [](std::string_view line) { return ContainsAny(line, {"<<< FAILURE!", "<<< ERROR!"}); };
   for (const Lines section : Sections(lines, is_heading)) {
-    if (Contains(section[0], "Tests run: ")) continue;
+    if (section[0].contains("Tests run: ")) continue;
     const std::string_view test = TextBefore(TextBefore(TextAfter(section[0], "[ERROR] "), "Time elapsed"), " -- ");
     results.failures.push_back(WithMessage(Trimmed(test), JavaMessageAt(section, 1)));
   }
-  const auto has_crashed = [](std::string_view line) { return Contains(line, "The forked VM terminated"); };
+  const auto has_crashed = [](std::string_view line) { return line.contains("The forked VM terminated"); };
   if (std::ranges::any_of(lines, has_crashed)) return results;
   // The line of a single class also has its time.
   results.counted = SumOfSummaries(
-      lines, [](std::string_view line) { return Contains(line, "Tests run: ") && !Contains(line, "Time elapsed"); },
+      lines, [](std::string_view line) { return line.contains("Tests run: ") && !line.contains("Time elapsed"); },
       [](std::string_view line) { return NumberAfter(line, "Failures:") + NumberAfter(line, "Errors:"); });
   return results;
 }
@@ -70,7 +70,7 @@ TestResults ReadMaven(Lines lines) {
 TestResults ReadGradle(Lines lines) {
   TestResults results;
   const auto is_heading = [](std::string_view line) {
-    return IndentOf(line) == 0 && !line.starts_with('>') && Contains(line, " > ") && line.ends_with(" FAILED");
+    return IndentOf(line) == 0 && !line.starts_with('>') && line.contains(" > ") && line.ends_with(" FAILED");
   };
   for (const Lines section : Sections(lines, is_heading)) {
     results.failures.push_back(WithMessage(TextBefore(section[0], " FAILED"), JavaMessageAt(section, 1)));

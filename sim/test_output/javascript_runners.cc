@@ -29,7 +29,7 @@ TestFailure OfTapResult(Lines section) {
   if (error == report.size()) error = FindPrefix(report, 0, "message: ");
   const std::string_view value = TextAfter(LineAt(report, error), ": ");
   if (value.starts_with('|')) return WithMessage(test, MessageAt(report, error + 1));
-  const bool is_quoted = value.size() > 1 && Contains("'\"`", value.substr(0, 1));
+  const bool is_quoted = value.size() > 1 && std::string_view("'\"`").contains(value.substr(0, 1));
   return WithMessage(test, is_quoted ? value.substr(1, value.size() - 2) : value);
 }
 
@@ -61,7 +61,7 @@ TestResults ReadTap(Lines lines) {
     const bool is_parent = indent < failed_indent;
     if (is_parent) failed_indent = indent;
     const std::string lower = absl::AsciiStrToLower(ToAbsl(LineAt(section, 0)));
-    if (!lower.starts_with("not ") || Contains(lower, " # todo")) continue;
+    if (!lower.starts_with("not ") || lower.contains(" # todo")) continue;
     failed_indent = indent;
     // A parent fails with its subtest. Node.js says whether the parent has another reason.
     const std::string_view type = LineAt(section, FindPrefix(section, 0, "failureType: "));
@@ -69,7 +69,7 @@ TestResults ReadTap(Lines lines) {
     if (is_parent && assertions > 0) {
       results.failures.resize(results.failures.size() + 1 - std::exchange(assertions, 0));
       results.failures.back() = WithMessage(failure.test, std::string(results.failures.back().test));
-    } else if (!is_parent || (!type.empty() && !Contains(type, "subtestsFailed"))) {
+    } else if (!is_parent || (!type.empty() && !type.contains("subtestsFailed"))) {
       // node-tap and Perl announce each subtest. Its other results are assertions, such as "should be equal".
       const bool is_assertion = indent > 0 && has_subtests && type.empty() && !IsAnnounced(lines, failure.test);
       assertions = is_assertion ? assertions + 1 : 0;
@@ -109,7 +109,7 @@ std::vector<std::string> FilesThatNodeCounts(Lines lines) {
     const std::string_view name = line.starts_with("ok ")  ? TextAfter(line, " - ")
                                   : line.starts_with("✔ ") ? TextAfter(line.substr(0, line.rfind(" (")), " ")
                                                            : "";
-    const bool is_path = (name.starts_with('/') || !Contains(name, " ")) && ContainsAny(name, {"/", "spec", "test"});
+    const bool is_path = (name.starts_with('/') || !name.contains(" ")) && ContainsAny(name, {"/", "spec", "test"});
     const bool is_script = ContainsAny(Concat(name, "\n"), {".js\n", ".cjs\n", ".mjs\n", ".ts\n", ".cts\n", ".mts\n"});
     if (is_path && is_script && !has_subtests) files.emplace_back(name);
   }
@@ -133,7 +133,7 @@ TestResults ReadJest(Lines lines) {
   // After a bail, the line ends with "1 of 3 total".
   results.extent = ExtentOf(
       lines, [](std::string_view line) { return line.starts_with("Test Suites: "); },
-      [](std::string_view line) { return !Contains(line, " of "); });
+      [](std::string_view line) { return !line.contains(" of "); });
   return results;
 }
 
@@ -144,7 +144,7 @@ TestResults ReadVitest(Lines lines) {
     return line.starts_with(" FAIL  ") || line.starts_with(" FAIL |");
   };
   const Lines list =
-      lines.subspan(FindLine(lines, 0, [](std::string_view line) { return Contains(line, "⎯ Failed "); }));
+      lines.subspan(FindLine(lines, 0, [](std::string_view line) { return line.contains("⎯ Failed "); }));
   const std::vector<Lines> sections = Sections(list, is_heading);
   results.failures.resize(sections.size());
   std::string_view message;
@@ -185,7 +185,7 @@ TestResults ReadMocha(Lines lines) {
     if (test.ends_with(':')) test.pop_back();
     results.failures.push_back(WithMessage(test, MessageAt(section, i + 1)));
     // The title of a failed hook names a test, and the remaining tests of its suite do not run.
-    if (Contains(test, "\" hook")) results.extent = SuiteExtent::kPart;
+    if (test.contains("\" hook")) results.extent = SuiteExtent::kPart;
   }
   results.counted =
       SumOfSummaries(lines, is_count, [](std::string_view line) { return NumberBefore(line, "failing"); });

@@ -14,7 +14,6 @@
 namespace gyre {
 namespace {
 
-using test_output::Contains;
 using test_output::ContainsAny;
 using test_output::IndentOf;
 using test_output::IsDigit;
@@ -46,8 +45,8 @@ std::optional<LoggedPlace> OwnPlaceAt(std::string_view location, std::string_vie
                      std::strtol(std::string(location.substr(colon + 1)).c_str(), nullptr, 10), std::string(function)};
 }
 
-bool IsPanic(std::string_view line) { return line.starts_with("thread '") && Contains(line, kPanicked); }
-bool IsRubyDeath(std::string_view line) { return line.starts_with("#<Thread:") && Contains(line, kRubyDeath); }
+bool IsPanic(std::string_view line) { return line.starts_with("thread '") && line.contains(kPanicked); }
+bool IsRubyDeath(std::string_view line) { return line.starts_with("#<Thread:") && line.contains(kRubyDeath); }
 bool IsTraceback(std::string_view line) { return line == kTraceback || line == kGroupTraceback; }
 
 // The messages of Jackson have a line " at [Source: ...]".
@@ -58,11 +57,11 @@ bool IsAtFrame(std::string_view line) {
 // "java.io.IOException: ...", "TypeError: ..."
 bool NamesException(std::string_view line) {
   const std::string_view name = TextBefore(line, ":");
-  return !Contains(name, " ") && (name.ends_with("Exception") || name.ends_with("Error"));
+  return !name.contains(" ") && (name.ends_with("Exception") || name.ends_with("Error"));
 }
 
 bool BeginsReport(std::string_view line) {
-  return AnnouncesThreadDeath(line) || IsTraceback(line) || Contains(line, kLostTask) ||
+  return AnnouncesThreadDeath(line) || IsTraceback(line) || line.contains(kLostTask) ||
          line.ends_with(kRunningGoroutine);
 }
 
@@ -95,7 +94,7 @@ std::string Joined(std::string_view first, std::string_view second) {
 
 LoggedError ReadTraceback(Lines lines, size_t* at) {
   const std::optional<size_t> death = FindBefore(lines, *at, [](std::string_view line) {
-    return (line.starts_with(kUncaught) && !line.starts_with(kJavaDeath)) || Contains(line, kLostTask);
+    return (line.starts_with(kUncaught) && !line.starts_with(kJavaDeath)) || line.contains(kLostTask);
   });
   LoggedError found = {.error = "", .ends_thread = death.has_value()};
   const size_t margin = lines[*at] == kGroupTraceback ? 4 : 0;  // "  | "
@@ -128,7 +127,7 @@ LoggedError ReadPanic(Lines lines, size_t* at) {
   if (!rest.starts_with('\'')) {
     return {std::string(TextAfterLine(lines, *at)), OwnPlaceAt(rest, "").value_or(LoggedPlace()), true};
   }
-  const auto is_last = [](std::string_view line) { return Contains(line, "', ") && Contains(line, ".rs:"); };
+  const auto is_last = [](std::string_view line) { return line.contains("', ") && line.contains(".rs:"); };
   std::string_view message = rest.size() > 1 ? rest.substr(1) : TextAfterLine(lines, *at);
   if (is_last(message)) message = message.substr(0, message.rfind("', "));
   if (!is_last(rest)) *at = FindAfter(lines, *at, is_last).value_or(*at);

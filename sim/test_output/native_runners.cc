@@ -11,7 +11,7 @@
 namespace gyre::test_output {
 namespace {
 
-bool IsRustPanic(std::string_view line) { return Contains(line, " panicked at ") && Contains(line, "thread '"); }
+bool IsRustPanic(std::string_view line) { return line.contains(" panicked at ") && line.contains("thread '"); }
 
 // `lines` begin with the panic, or otherwise with the heading of the test's output.
 TestFailure OfRustPanic(std::string_view test, Lines lines) {
@@ -77,14 +77,14 @@ TestResults ReadGoogleTest(Lines lines) {
                                          return ContainsAny(line, {"[       OK ] ", "[  SKIPPED ] ", "[  FAILED  ] "});
                                        }));
     has_crashed = has_crashed || test.size() == section.size();
-    if (test.size() < section.size() && !Contains(section[test.size()], "[  FAILED  ] ")) continue;
+    if (test.size() < section.size() && !section[test.size()].contains("[  FAILED  ] ")) continue;
     const size_t place = FindLine(test, 1, [](std::string_view line) { return line.ends_with(": Failure"); });
     results.failures.push_back(WithMessage(test[0].substr(kRun.size()), MessageAt(test, place + 1)));
     results.failures.back().is_unfinished = test.size() == section.size() && place >= test.size();
   }
   if (has_crashed) return results;
   results.counted = SumOfSummaries(
-      lines, [](std::string_view line) { return IndentOf(line) <= 1 && Contains(line, " FAILED TEST"); },
+      lines, [](std::string_view line) { return IndentOf(line) <= 1 && line.contains(" FAILED TEST"); },
       [](std::string_view line) { return NumberBefore(line, "FAILED TEST"); });
   // --gtest_fail_fast reports the remaining tests as skipped.
   const size_t collected = NumberAfter(LineAt(lines, FindPrefix(lines, 0, "[==========] Running ")), "Running");
@@ -101,12 +101,12 @@ TestResults ReadCatch2(Lines lines) {
     return line.size() > 60 && line.find_first_not_of(mark) == std::string_view::npos;
   };
   const auto is_dashes = [&](std::string_view line) { return is_row(line, '-'); };
-  const size_t banner = FindLine(lines, 0, [](std::string_view line) { return Contains(line, " host application."); });
+  const size_t banner = FindLine(lines, 0, [](std::string_view line) { return line.contains(" host application."); });
   const std::vector<Lines> parts = Sections(lines.subspan(banner), is_dashes);
   for (size_t i = 0; i + 1 < parts.size(); ++i) {
     const Lines report = parts[i + 1];
     const size_t dots = FindLine(report, 0, [&](std::string_view line) { return is_row(line, '.'); });
-    const size_t failed = FindLine(report, dots, [](std::string_view line) { return Contains(line, ": FAILED:"); });
+    const size_t failed = FindLine(report, dots, [](std::string_view line) { return line.contains(": FAILED:"); });
     if (failed == report.size()) continue;
     // A long name continues on the next line.
     std::string test(LineAt(parts[i], 1));
@@ -127,9 +127,9 @@ TestResults ReadCatch2(Lines lines) {
 TestResults ReadCtest(Lines lines, TestResults (*read_inner)(Lines)) {
   // "2/3 Test #2: coin_one .....***Failed    0.01 sec"
   const auto is_result = [](std::string_view line) {
-    return line.ends_with(" sec") && IsDigit(Trimmed(line)[0]) && Contains(TextBefore(line, "#"), " Test ");
+    return line.ends_with(" sec") && IsDigit(Trimmed(line)[0]) && TextBefore(line, "#").contains(" Test ");
   };
-  const auto is_summary = [](std::string_view line) { return Contains(line, "% tests passed, "); };
+  const auto is_summary = [](std::string_view line) { return line.contains("% tests passed, "); };
   TestResults results;
   size_t failed = 0;
   size_t collected = 0;

@@ -23,7 +23,7 @@ TestFailure OfPythonException(std::string_view test, std::string_view source, st
     return WithSourceLine(test, source, TextAfter(message, "assert "));
   }
   // unittest puts the author's message after " : ".
-  if (is_assertion && source.starts_with("self.assert") && !Contains(message, " : ")) {
+  if (is_assertion && source.starts_with("self.assert") && !message.contains(" : ")) {
     return WithSourceLine(test, source, message);
   }
   TestFailure failure = WithMessage(test, is_assertion && !message.empty() ? message : exception);
@@ -32,7 +32,7 @@ TestFailure OfPythonException(std::string_view test, std::string_view source, st
 }
 
 bool IsPytestHeading(std::string_view line) {
-  return line.starts_with('_') && line.ends_with('_') && Contains(line, "_ ") &&
+  return line.starts_with('_') && line.ends_with('_') && line.contains("_ ") &&
          line.find_first_not_of("_ ") != std::string_view::npos;
 }
 
@@ -49,7 +49,7 @@ TestFailure OfPytestSection(Lines section) {
   std::string_view test = TextAfter(section[0], "_ ");
   test = test.substr(0, test.rfind(" _"));
   const Lines lines = section.subspan(0, FindLine(section, 1, [](std::string_view line) {
-                                        return line.starts_with("---") && Contains(line, " Captured ");
+                                        return line.starts_with("---") && line.contains(" Captured ");
                                       }));
   // The last of several chained exceptions is the one that failed the test.
   const auto is_error = [&](size_t i) { return lines[i].starts_with("E "); };
@@ -67,7 +67,7 @@ TestFailure OfPytestSection(Lines section) {
 TestFailure OfPytestSummaryLine(std::string_view line) {
   const std::string_view rest = TextAfter(line, " ");
   size_t end = rest.find(" - ");
-  if (rest.find('[') < end) end = Contains(rest, "] - ") ? rest.find("] - ") + 1 : std::string_view::npos;
+  if (rest.find('[') < end) end = rest.contains("] - ") ? rest.find("] - ") + 1 : std::string_view::npos;
   return OfPythonException(rest.substr(0, end), "", end == std::string_view::npos ? "" : rest.substr(end + 3));
 }
 
@@ -98,9 +98,9 @@ void AddPytestSummary(Lines summary, size_t first, std::vector<TestFailure>* fai
 // Python's faulthandler, which pytest enables, prints the stack of a test that crashes the interpreter.
 std::optional<TestFailure> OfCrashDump(Lines lines) {
   constexpr std::string_view kFatal = "Fatal Python error: ";
-  const size_t fatal = FindLine(lines, 0, [&](std::string_view line) { return Contains(line, kFatal); });
+  const size_t fatal = FindLine(lines, 0, [&](std::string_view line) { return line.contains(kFatal); });
   const size_t frame = FindLine(lines, FindPrefix(lines, fatal, "Current thread "),
-                                [](std::string_view line) { return Contains(line, " in pytest_pyfunc_call"); });
+                                [](std::string_view line) { return line.contains(" in pytest_pyfunc_call"); });
   if (frame == lines.size()) return std::nullopt;
   return WithMessage(lines[frame - 1].substr(lines[frame - 1].rfind(' ') + 1),
                      lines[fatal].substr(lines[fatal].find(kFatal)));
@@ -109,7 +109,7 @@ std::optional<TestFailure> OfCrashDump(Lines lines) {
 // pytest ends each line of its progress with the share of the collected tests that have run.
 SuiteExtent ExtentOfPytest(Lines lines, size_t starts) {
   const auto is_done = [](std::string_view line) { return line.ends_with("[100%]"); };
-  const size_t report = FindLine(lines, 0, [](std::string_view line) { return Contains(line, "= FAILURES ="); });
+  const size_t report = FindLine(lines, 0, [](std::string_view line) { return line.contains("= FAILURES ="); });
   return starts <= 1 && std::ranges::any_of(lines.subspan(0, report), is_done) ? SuiteExtent::kAll
                                                                                : SuiteExtent::kNotCounted;
 }
@@ -131,12 +131,12 @@ TestResults ReadPytest(Lines lines) {
   size_t starts = 0;
   size_t first = 0;  // failure of the current session
   for (const Lines part :
-       Sections(lines, [](std::string_view line) { return line.starts_with("==") && Contains(line, "= "); })) {
-    if (Contains(part[0], " test session starts ")) {
+       Sections(lines, [](std::string_view line) { return line.starts_with("==") && line.contains("= "); })) {
+    if (part[0].contains(" test session starts ")) {
       ++starts;
       first = results.failures.size();
     }
-    if (Contains(part[0], " short test summary info ")) AddPytestSummary(part, first, &results.failures);
+    if (part[0].contains(" short test summary info ")) AddPytestSummary(part, first, &results.failures);
     if (!ContainsAny(part[0], {"= FAILURES =", "= ERRORS ="})) continue;
     for (const Lines section : Sections(part, IsPytestHeading)) results.failures.push_back(OfPytestSection(section));
   }
@@ -166,7 +166,7 @@ TestResults ReadUnittest(Lines lines) {
     results.failures.push_back(OfLastTraceback(test, section).value_or(WithMessage(test, "")));
     results.failures.back().id = TextAfter(heading, ": ");
     // The tests of a class that cannot be set up, or of a module that cannot be imported, do not run.
-    hides_tests = hides_tests || method.starts_with("setUp") || Contains(place, "._FailedTest");
+    hides_tests = hides_tests || method.starts_with("setUp") || place.contains("._FailedTest");
   }
   if (hides_tests) results.extent = SuiteExtent::kPart;
   results.counted = SumOfSummaries(

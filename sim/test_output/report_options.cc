@@ -29,7 +29,7 @@ constexpr ReportingRunner kReportingRunners[] = {
 };
 
 bool IsInList(std::string_view word, std::string_view list) {
-  return !word.empty() && test_output::Contains(Concat(" ", list, " "), Concat(" ", word, " "));
+  return !word.empty() && Concat(" ", list, " ").contains(Concat(" ", word, " "));
 }
 
 std::string_view FileNameOf(std::string_view path) { return path.substr(path.rfind('/') + 1); }
@@ -105,7 +105,7 @@ std::optional<ReporterSetup> ReporterSetupFor(const std::vector<std::string>& ar
   if (name == "go" && arguments.size() > 1 && arguments[1] == "test") return ReporterSetup{{"-v"}, 2};
   if (name.ends_with(".test")) return ReporterSetup{{"-test.v"}, 1};
   // unittest.main() and minitest/autorun read the script's arguments.
-  const bool is_test_script = test_output::Contains(name, "test") && (name.ends_with(".py") || name.ends_with(".rb"));
+  const bool is_test_script = name.contains("test") && (name.ends_with(".py") || name.ends_with(".rb"));
   return is_test_script ? std::optional(ReporterSetup{{"-v"}, end}) : std::nullopt;
 }
 

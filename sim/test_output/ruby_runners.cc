@@ -14,13 +14,13 @@ TestResults ReadMinitest(Lines lines) {
   };
   for (const Lines section : Sections(lines, is_heading)) {
     std::string_view test = TextBefore(LineAt(section, 1), " [");
-    if (!Contains(test, "#test_")) continue;
+    if (!test.contains("#test_")) continue;
     if (test.ends_with(':')) test.remove_suffix(1);
     const bool is_error = section[0].ends_with("Error:");
     results.failures.push_back(WithMessage(test, is_error ? std::string(LineAt(section, 2)) : MessageAt(section, 2)));
   }
   results.counted = SumOfSummaries(
-      lines, [](std::string_view line) { return Contains(line, " runs, ") && Contains(line, " assertions, "); },
+      lines, [](std::string_view line) { return line.contains(" runs, ") && line.contains(" assertions, "); },
       [](std::string_view line) { return NumberBefore(line, "failures") + NumberBefore(line, "errors"); });
   return results;
 }

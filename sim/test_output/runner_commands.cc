@@ -129,8 +129,8 @@ std::string MissingProofOf(const TestResults& results, const TestCommand& comman
   if (results.extent == SuiteExtent::kPart) return Concat(runner, " did not run all the tests that it collected");
   if (results.measures_coverage) return "the command may also have missed a coverage target";
   // npm runs the script "posttest" only after "test" has passed.
-  const bool is_last_script = test_output::Contains(command.package_json, Concat("\"", results.npm_name, "\"")) &&
-                              !test_output::Contains(command.package_json, Concat("\"post", results.npm_name, "\""));
+  const bool is_last_script = command.package_json.contains(Concat("\"", results.npm_name, "\"")) &&
+                              !command.package_json.contains(Concat("\"post", results.npm_name, "\""));
   const CommandWords words = WithoutLaunchers(command.words, is_last_script ? results.npm_script : "");
   if (!IsCallOf(*row, words) && (row->in_binary.empty() || !command.binary_contains(row->in_binary))) {
     return Concat("the command may have more to run after ", runner);

@@ -40,7 +40,7 @@ std::vector<std::string_view> SplitLines(std::string_view text) {
 std::string_view Trimmed(std::string_view line) { return ToStd(absl::StripAsciiWhitespace(ToAbsl(line))); }
 
 bool ContainsAny(std::string_view text, std::initializer_list<std::string_view> parts) {
-  return std::any_of(parts.begin(), parts.end(), [&](std::string_view part) { return Contains(text, part); });
+  return std::any_of(parts.begin(), parts.end(), [&](std::string_view part) { return text.contains(part); });
 }
 
 bool IsNumbered(std::string_view line) {
@@ -51,18 +51,18 @@ bool IsNumbered(std::string_view line) {
 
 std::string_view TextBefore(std::string_view text, std::string_view mark) { return text.substr(0, text.find(mark)); }
 std::string_view TextAfter(std::string_view text, std::string_view mark) {
-  return Contains(text, mark) ? text.substr(text.find(mark) + mark.size()) : text;
+  return text.contains(mark) ? text.substr(text.find(mark) + mark.size()) : text;
 }
 
 size_t NumberBefore(std::string_view text, std::string_view word) {
   const std::string mark = Concat(" ", word);
-  if (!Contains(text, mark)) return 0;
+  if (!text.contains(mark)) return 0;
   const std::string_view before = TextBefore(text, mark);
   return NumberOf(before.substr(before.find_last_not_of(kDigits) + 1));
 }
 
 size_t NumberAfter(std::string_view text, std::string_view mark) {
-  const std::string_view after = Contains(text, mark) ? Trimmed(TextAfter(text, mark)) : "";
+  const std::string_view after = text.contains(mark) ? Trimmed(TextAfter(text, mark)) : "";
   return NumberOf(after.substr(0, after.find_first_not_of(kDigits)));
 }
 
@@ -116,7 +116,7 @@ std::string MaskValues(std::string_view text) {
     while (IsAlphanumeric(first) && end < text.size() && IsAlphanumeric(text[end])) ++end;
     const std::string_view word = text.substr(begin, end - begin);
     bool is_value = std::any_of(word.begin(), word.end(), IsDigit);
-    if (compares && Contains("\"'<", {&first, 1}) && (begin == 0 || !IsAlphanumeric(text[begin - 1]))) {
+    if (compares && std::string_view("\"'<").contains(first) && (begin == 0 || !IsAlphanumeric(text[begin - 1]))) {
       const size_t close = text.find(first == '<' ? '>' : first, end);
       is_value = close != std::string_view::npos;
       if (is_value) end = close + 1;
@@ -146,7 +146,7 @@ std::string MessageAt(Lines lines, size_t from) {
   for (size_t i = from; i < lines.size() && parts.size() < kMaxMessageLines; ++i) {
     const std::string_view line = Trimmed(lines[i]);
     if (line.empty()) continue;
-    const bool is_diff = line.starts_with("+ ") || line.starts_with("--- ") || Contains(line, " | ");
+    const bool is_diff = line.starts_with("+ ") || line.starts_with("--- ") || line.contains(" | ");
     if (line.starts_with("at ") || line.starts_with("code: ") || is_diff) break;
     parts.emplace_back(line);
     // Node.js and jest leave a blank line between the message and the values.

@@ -52,7 +52,6 @@ std::optional<TestFailure> OfLastTraceback(std::string_view test, Lines lines);
 
 std::vector<std::string_view> SplitLines(std::string_view text);
 std::string_view Trimmed(std::string_view line);
-inline bool Contains(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
 bool ContainsAny(std::string_view text, std::initializer_list<std::string_view> parts);
 inline bool IsDigit(char c) { return c >= '0' && c <= '9'; }
 inline size_t IndentOf(std::string_view line) { return std::min(line.find_first_not_of(" \t"), line.size()); }

@@ -29,7 +29,7 @@ struct RunnerCall {
 
 // `list` is separated by spaces.
 bool IsOneOf(std::string_view word, std::string_view list) {
-  return !Contains(word, " ") && !word.empty() && Contains(Concat(" ", list, " "), Concat(" ", word, " "));
+  return !word.contains(" ") && !word.empty() && Concat(" ", list, " ").contains(Concat(" ", word, " "));
 }
 
 bool HasOption(const Arguments& arguments, std::string_view options) {
@@ -57,7 +57,8 @@ Arguments Joined(Arguments first, const Arguments& second) {
 // A regular expression for exactly this text, in the syntax of Go, JavaScript and CMake.
 std::string QuotedForRegex(std::string_view text) {
   std::string quoted;
-  for (const char c : text) quoted += Concat(Contains("$()*+.?[\\]^{|}", {&c, 1}) ? "\\" : "", std::string(1, c));
+  for (const char c : text)
+    quoted += Concat(std::string_view("$()*+.?[\\]^{|}").contains(c) ? "\\" : "", std::string(1, c));
   return quoted;
 }
 std::string WholeMatchOf(std::string_view text) { return Concat("^", QuotedForRegex(text), "$"); }
@@ -67,11 +68,11 @@ Arguments SelectInPytest(const RunnerCall& call) {
   constexpr std::string_view kFlags = "--disable-warnings --exitfirst --quiet --strict-markers --verbose";
   constexpr std::string_view kWithValue =
       "--color --deselect --durations --ignore --junitxml --maxfail --tb --timeout -W -c -k -m -n -o -p -r";
-  if (!Contains(call.test, "::")) return {};
+  if (!call.test.contains("::")) return {};
   Arguments kept;
   std::string_view option;
   for (const std::string& word : call.arguments) {
-    const bool is_complete = Contains(option, "=") || IsOneOf(option, kFlags) || option.starts_with("-r") ||
+    const bool is_complete = option.contains("=") || IsOneOf(option, kFlags) || option.starts_with("-r") ||
                              option.find_first_not_of("lqsvx", 1) == std::string_view::npos;
     if (word.starts_with('-') || IsOneOf(option, kWithValue)) {
       kept.push_back(word);
@@ -88,7 +89,7 @@ Arguments SelectInPytest(const RunnerCall& call) {
 Arguments SelectInUnittest(const RunnerCall& call) {
   const std::string_view method = TextBefore(call.test, " (");
   const std::string_view place = TextBefore(TextAfter(call.test, " ("), ")");
-  if (!method.starts_with("test") || Contains(place, "._FailedTest")) return {};
+  if (!method.starts_with("test") || place.contains("._FailedTest")) return {};
   const std::string pattern = Concat("*", place, place.ends_with(Concat(".", method)) ? "" : Concat(".", method));
   return Joined(WithoutOptions(call.arguments, "-k"), {"-k", pattern});
 }
@@ -104,7 +105,7 @@ Arguments SelectInGo(const RunnerCall& call) {
 // An earlier filter is a part of a name, and matches nothing with --exact. The name of a doctest has spaces.
 Arguments SelectInCargo(const RunnerCall& call) {
   const bool is_cargo = call.program == "cargo";
-  if (Contains(call.test, " ") || HasOption(call.arguments, "--exact")) return {};
+  if (call.test.contains(" ") || HasOption(call.arguments, "--exact")) return {};
   if (is_cargo && !HasOption(call.arguments, "test")) return {};
   const bool needs_separator = is_cargo && !HasOption(call.arguments, "--");
   return Joined(needs_separator ? Joined(call.arguments, {"--"}) : call.arguments, {"--exact", call.test});
@@ -132,17 +133,17 @@ Arguments SelectInJest(const RunnerCall& call) {
 // "a.test.js > shop > known". The name that vitest matches may start with a space, and has the ">" since version
 // 5. Files add up, so the file is only added to a command that names none.
 Arguments SelectInVitest(const RunnerCall& call) {
-  if (!Contains(call.test, " > ")) return {};
+  if (!call.test.contains(" > ")) return {};
   const std::string name = absl::StrReplaceAll(QuotedForRegex(TextAfter(call.test, " > ")), {{" > ", " (> )?"}});
   const std::string file(TextBefore(call.test, " > "));
   const Arguments kept = WithoutOptions(call.arguments, "--testNamePattern -t");
   const auto may_be_file = [](const std::string& word) { return word != "run" && !word.starts_with('-'); };
-  const bool adds_file = !Contains(file, " ") && std::ranges::none_of(kept, may_be_file);
+  const bool adds_file = !file.contains(" ") && std::ranges::none_of(kept, may_be_file);
   return Joined(Joined(kept, {"-t", Concat("^ ?", name, "$")}), adds_file ? Arguments{file} : Arguments());
 }
 
 Arguments SelectInMocha(const RunnerCall& call) {
-  if (Contains(call.test, "\" hook") || HasOption(call.arguments, "--invert -i")) return {};
+  if (call.test.contains("\" hook") || HasOption(call.arguments, "--invert -i")) return {};
   return Joined(WithoutOptions(call.arguments, "--fgrep --grep -f -g"), {"--grep", WholeMatchOf(call.test)});
 }
 
@@ -165,7 +166,7 @@ Arguments SelectInNode(const RunnerCall& call) {
   Arguments kept = WithoutOptions(call.arguments, "--test-name-pattern");
   const auto test = std::ranges::find(kept, "--test");
   // TAP escapes some characters, and a file that fails outside its tests is named by its path.
-  if (names.empty() || test == kept.end() || Contains(call.test, "\\") || call.test.ends_with("js")) return {};
+  if (names.empty() || test == kept.end() || call.test.contains("\\") || call.test.ends_with("js")) return {};
   kept.insert(test + 1, Concat("--test-name-pattern=^(", absl::StrJoin(names, "|"), ")$"));
   return kept;
 }
@@ -178,8 +179,8 @@ Arguments SelectInMaven(const RunnerCall& call) {
   const std::string_view method = name.substr(dot + 1);
   const std::string_view owner =
       dot == std::string_view::npos ? TextBefore(TextAfter(call.test, "("), ")") : name.substr(0, dot);
-  const bool is_method = !method.empty() && method[0] >= 'a' && method[0] <= 'z' && Contains(owner, "Test");
-  if (!is_method || Contains(name, " ") || !HasOption(call.arguments, "surefire:test test")) return {};
+  const bool is_method = !method.empty() && method[0] >= 'a' && method[0] <= 'z' && owner.contains("Test");
+  if (!is_method || name.contains(" ") || !HasOption(call.arguments, "surefire:test test")) return {};
   return Joined(WithoutOptions(call.arguments, "-Dtest"),
                 {Concat("-Dtest=", owner, "#", method), "-Dsurefire.failIfNoSpecifiedTests=false"});
 }
@@ -212,7 +213,7 @@ std::string ProgramNameOf(const std::string& word) { return word.substr(word.rfi
 // Whether the word belongs to a launcher that passes the remaining words on.
 bool IsOfLauncher(const std::string& word) {
   const bool is_python_option = word.starts_with('-') && word.find_first_not_of("BEIOSmsu", 1) == std::string::npos;
-  const bool is_variable = !word.starts_with('-') && Contains(word, "=");
+  const bool is_variable = !word.starts_with('-') && word.contains("=");
   return is_python_option || is_variable || ProgramNameOf(word).starts_with("python") ||
          IsOneOf(ProgramNameOf(word), "cross-env env npx poetry run uv");
 }
@@ -225,7 +226,7 @@ Arguments WithSelection(const TestSelector& selector, const Arguments& words, Ru
   if (!IsOneOf(call.program, selector.programs)) {
     // A shell script may mention the runner without passing its arguments on.
     const std::string file = selector.in_file.empty() ? "" : read(*program);
-    if (!(file.starts_with("\177ELF") || program->ends_with(".py")) || !Contains(file, selector.in_file)) return {};
+    if (!(file.starts_with("\177ELF") || program->ends_with(".py")) || !file.contains(selector.in_file)) return {};
   }
   const Arguments arguments = selector.select(call);
   return arguments.empty() ? arguments : Joined({words.begin(), program + 1}, arguments);

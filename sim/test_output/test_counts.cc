@@ -82,7 +82,7 @@ std::optional<int64_t> CountIn(std::string_view line, absl::Span<const Summary> 
   for (const Summary& summary : summaries) {
     const std::string_view words =
         summary.count.starts_with('@') ? summary.count.substr(1) : TextBefore(summary.count, "@");
-    if (!MatchStart(line, summary.start).has_value() || !Contains(line, words)) continue;
+    if (!MatchStart(line, summary.start).has_value() || !line.contains(words)) continue;
     for (size_t at = 0; at <= line.size(); ++at) {
       const std::optional<int64_t> number = MatchStart(line.substr(at), summary.count);
       if (!number.has_value()) continue;
@@ -109,9 +109,9 @@ std::optional<int64_t> CountTestsThatRan(Lines lines, bool has_reports) {
   bool has_go_skip = false;
   for (size_t i = 0; i < lines.size(); ++i) {
     const std::string_view line = Trimmed(lines[i]);
-    const bool is_progress = Contains(line, ".") && line.find_first_not_of(".sx") == std::string_view::npos;
+    const bool is_progress = line.contains(".") && line.find_first_not_of(".sx") == std::string_view::npos;
     has_pass = has_pass || is_progress || line == "ok" || line.ends_with("... ok");
-    has_go_pass = has_go_pass || Contains(line, "--- PASS: ");
+    has_go_pass = has_go_pass || line.contains("--- PASS: ");
     has_go_skip = has_go_skip || line.starts_with("--- SKIP: ");
     std::optional<int64_t> count = line.starts_with("PASS ") ? std::nullopt : CountIn(line, kSummaries);
     if (has_go_skip && !has_go_pass && (line == "PASS" || line.starts_with("ok  \t"))) count = 0;

@@ -30,8 +30,7 @@ bool IsSummary(std::string_view line) {
                                          "exit",    "exited", "fail",   "failed", "failure", "failures",
                                          "in",      "of",     "passed", "s",      "skipped", "some",
                                          "status",  "test",   "tests",  "total",  "with"};
-  if (line.starts_with("FAIL\t") || line.starts_with("npm ") ||
-      (line.starts_with("make") && Contains(line, ": *** "))) {
+  if (line.starts_with("FAIL\t") || line.starts_with("npm ") || (line.starts_with("make") && line.contains(": *** "))) {
     return true;
   }
   std::string letters = absl::AsciiStrToLower(ToAbsl(line));
@@ -90,7 +89,7 @@ void ReadNpmScript(Lines lines, TestResults* results) {
 }
 
 bool MentionsCoverage(std::string_view line) {
-  return Contains(absl::AsciiStrToLower(ToAbsl(line)), "coverage") || Contains(line, "% Stmts");
+  return absl::AsciiStrToLower(ToAbsl(line)).contains("coverage") || line.contains("% Stmts");
 }
 
 // A hook, or a file that does not load, is in no list once it is fixed.
@@ -115,7 +114,7 @@ TestResults ReadResults(Lines lines, const std::vector<std::string>& reports) {
     console.extent = SuiteExtent::kPart;
     // Node.js names the file of each failed test. Without such a test, the file's exit status has decided.
     const std::string place = Concat(file.substr(file.rfind('/') + 1), ":");
-    if (std::ranges::none_of(lines, [&](std::string_view line) { return Contains(line, place); })) continue;
+    if (std::ranges::none_of(lines, [&](std::string_view line) { return line.contains(place); })) continue;
     if (std::ranges::any_of(console.failures, [&](const TestFailure& each) { return file.ends_with(each.test); }))
       continue;
     console.failures.push_back(WithMessage(file, "its process ended before its tests did"));

@@ -25,20 +25,20 @@ void AddListedTest(std::string_view line, std::string_view next, TestList* list)
     (is_skipped ? list->skipped : list->ran).emplace_back(name);
   };
   if (ContainsAny(line, {"--- PASS: ", "--- FAIL: ", "--- SKIP: "})) {  // Go
-    add(TextBefore(TextAfter(TextAfter(line, "--- "), ": "), " ("), Contains(line, "--- SKIP: "));
-  } else if (line.starts_with("test ") && Contains(line, " ...")) {  // cargo
-    add(TextBefore(TextBefore(line.substr(5), " ..."), " - should panic"), Contains(line, " ... ignored"));
+    add(TextBefore(TextAfter(TextAfter(line, "--- "), ": "), " ("), line.contains("--- SKIP: "));
+  } else if (line.starts_with("test ") && line.contains(" ...")) {  // cargo
+    add(TextBefore(TextBefore(line.substr(5), " ..."), " - should panic"), line.contains(" ... ignored"));
   } else if (line.starts_with("test") && TextAfter(line, " ").starts_with('(')) {  // unittest
-    const std::string_view result = Contains(line, " ...") ? line : next;
-    add(TextBefore(line, ")"), Contains(result, " ... skipped"));
-    if (Contains(result, " ... expected failure")) list->tolerated.emplace_back(TextBefore(line, ")"));
-  } else if (Contains(line, "#test_") && Contains(line, " = ")) {  // minitest
+    const std::string_view result = line.contains(" ...") ? line : next;
+    add(TextBefore(line, ")"), result.contains(" ... skipped"));
+    if (result.contains(" ... expected failure")) list->tolerated.emplace_back(TextBefore(line, ")"));
+  } else if (line.contains("#test_") && line.contains(" = ")) {  // minitest
     add(TextBefore(line, " = "), line.ends_with("= S"));
-  } else if ((line.starts_with("ok ") || line.starts_with("not ok ")) && Contains(line, " - ")) {  // TAP
+  } else if ((line.starts_with("ok ") || line.starts_with("not ok ")) && line.contains(" - ")) {  // TAP
     add(TextBefore(TextAfter(line, " - "), " # "),
         ContainsAny(absl::AsciiStrToLower(ToAbsl(line)), {" # skip", " # todo"}));
   } else if (line.starts_with("✔ ") || line.starts_with("✖ ") || line.starts_with("﹣ ")) {  // node --test
-    add(TextAfter(line.substr(0, line.rfind(" (")), " "), Contains(line, "ms) # "));
+    add(TextAfter(line.substr(0, line.rfind(" (")), " "), line.contains("ms) # "));
   } else if (line == "PASS" || line.starts_with("ok  \t")) {
     list->hides_skips = true;
   }
@@ -47,14 +47,14 @@ void AddListedTest(std::string_view line, std::string_view next, TestList* list)
 // pytest's JUnit XML omits reruns. Its progress lines have one character for each attempt, in the order of the report.
 void AddPytestReruns(const std::vector<std::string_view>& lines, TestList* list) {
   if (std::ranges::none_of(
-          lines, [](std::string_view line) { return Contains(line, " passed") && Contains(line, " rerun in "); }))
+          lines, [](std::string_view line) { return line.contains(" passed") && line.contains(" rerun in "); }))
     return;
   std::vector<std::string> ran = list->ran;
   ran.erase(std::unique(ran.begin(), ran.end()), ran.end());
   std::vector<std::string> named, counted;
   size_t next = 0;
   for (const std::string_view line : lines) {
-    if (Contains(line, "::") && Contains(line, " RERUN") && !line.starts_with('['))
+    if (line.contains("::") && line.contains(" RERUN") && !line.starts_with('['))
       named.emplace_back(TextBefore(line, " RERUN"));
     if (!line.ends_with("%]")) continue;
     const std::string_view marks = Trimmed(line.substr(0, line.rfind('[')));
@@ -75,7 +75,7 @@ bool TestList::HasRun(std::string_view test) const {
   const std::vector<std::string> wanted = test_output::WordsOfTestName(test);
   // A name without parameters stands for all parameters.
   const auto words_of = [&](std::string_view name) {
-    return test_output::WordsOfTestName(test_output::Contains(test, "[") ? name : test_output::TextBefore(name, "["));
+    return test_output::WordsOfTestName(test.contains("[") ? name : test_output::TextBefore(name, "["));
   };
   const auto is_exact = [&](const std::string& name) { return std::ranges::is_permutation(words_of(name), wanted); };
   // One of the two may lack a directory or a project.

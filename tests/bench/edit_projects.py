@@ -68,7 +68,7 @@ CPP_LOG = Edit("node.h", CPP_HANDLE, '      std::cerr << "received a message\\n"
 
 def cpp_node(name: str, file: str, options: str, bug: str, edits: list[Edit]) -> Project:
     return Project(name, f"cd $ROOT/tests/programs/nodes/cpp && cp {file} node.h bug.h $OLDPWD", f"sweep {options} --bin ./node -- --bug {bug}",
-                   edits, CPP_FIX, f"compile node c++ -std=c++20 -pthread {file}")
+                   edits, CPP_FIX, f"compile node c++ -std=c++23 -pthread {file}")
 
 
 def durable_raft(bug: str) -> Project:

@@ -43,7 +43,7 @@ def main(gyre: str, pause: str = "3") -> None:
         def run(*words: str) -> str:
             return subprocess.run(words, cwd=scratch, check=True, capture_output=True, text=True).stdout
 
-        run("c++", "-std=c++20", "-g", str(SOURCE), "-o", "raft")
+        run("c++", "-std=c++23", "-g", str(SOURCE), "-o", "raft")
         run(gyre, "test", "-w", "lin-kv", "--bin", "./raft", "--node-count", "3", "--latency", "10", "--rate", "20",
             "--time-limit", seconds, "--seed", "1")
         replays = []

@@ -61,7 +61,7 @@ std::string WrapLine(std::string_view line, size_t columns, bool is_terminal) {
   size_t indent = std::min(line.find_first_not_of(' '), line.size());
   const std::string_view text = line.substr(indent);
   const bool is_data = text.starts_with('{') || line.starts_with('#') || text.starts_with('|');
-  if (line.size() <= columns || is_data || text.find("  ") != std::string_view::npos || HasCommand(text)) {
+  if (line.size() <= columns || is_data || text.contains("  ") || HasCommand(text)) {
     return std::string(line);
   }
   if (text.starts_with("- ")) indent += 2;

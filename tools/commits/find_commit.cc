@@ -26,8 +26,7 @@ struct TypedRange {
 };
 
 absl::StatusOr<TypedRange> ReadRange(const Git& git, const std::string& text) {
-  if (text.find("...") != std::string::npos)
-    return absl::InvalidArgumentError("--commits: a range has two dots, as in v1.0..HEAD.");
+  if (text.contains("...")) return absl::InvalidArgumentError("--commits: a range has two dots, as in v1.0..HEAD.");
   const std::pair<std::string, std::string> names = absl::StrSplit(text, absl::MaxSplits("..", 1));
   TypedRange range = {git.CommitOf(names.first), git.CommitOf(names.second)};
   for (const auto& [name, commit] : {std::pair(names.first, range.good), std::pair(names.second, range.bad)}) {

@@ -47,7 +47,7 @@ std::vector<SourceLine> SourceLinesIn(const std::string& report) {
     while (begin > 0 && is_in_name(text[begin - 1])) --begin;
     if (!absl::ascii_isdigit(static_cast<unsigned char>(text[colon + 1]))) continue;
     const SourceLine line = {text.substr(begin, colon - begin), std::strtoll(&text[colon + 1], nullptr, kDecimal)};
-    if (line.file.find('.') != std::string::npos && std::ranges::count(lines, line) == 0) lines.push_back(line);
+    if (line.file.contains('.') && std::ranges::count(lines, line) == 0) lines.push_back(line);
   }
   return lines;
 }

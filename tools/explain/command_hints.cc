@@ -79,7 +79,7 @@ bool MachineListensAt(uint32_t port) {
 bool IsServiceOfMachine(const std::string& address) {
   if (address.starts_with('/')) {
     struct stat status{};
-    const auto is_part = [&](std::string_view part) { return address.find(part) != std::string::npos; };
+    const auto is_part = [&](std::string_view part) { return address.contains(part); };
     return stat(address.c_str(), &status) == 0 && S_ISSOCK(status.st_mode) &&
            std::none_of(std::begin(kOptionalServices), std::end(kOptionalServices), is_part);
   }
@@ -191,7 +191,7 @@ std::string HintForCommand(const RunConfig& config, const RunResult& result) {
     return Concat("Hint: the command ", EscapeForTerminal(DeedInWords(finding)), ".\n");
   }
   const Json* printed = result.anomalies.empty() ? nullptr : result.anomalies[0].witness.Find("printed");
-  const auto is_printed = [&](std::string_view words) { return printed->AsString().find(words) != std::string::npos; };
+  const auto is_printed = [&](std::string_view words) { return printed->AsString().contains(words); };
   if (printed == nullptr) return "";
   if (is_printed("Read-only file system") || is_printed("read-only file system")) {
     if (std::ranges::count(result.simulation.findings, "read-only-file", &RunFinding::kind) > 0) {

@@ -126,8 +126,7 @@ std::string HintOfSkippedEnding(const RunConfig& config, const History& history)
   const auto has_finally = [](const NodeConfig& node) {
     if (!node.container.has_value()) return false;
     const std::vector<std::string>& paths = node.container->test_commands;
-    return std::any_of(paths.begin(), paths.end(),
-                       [](const std::string& path) { return path.find("/finally_") != std::string::npos; });
+    return std::any_of(paths.begin(), paths.end(), [](const std::string& path) { return path.contains("/finally_"); });
   };
   const auto last =
       std::find_if(history.ops().rbegin(), history.ops().rend(), [](const Op& op) { return op.process != kNemesis; });

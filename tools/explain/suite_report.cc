@@ -59,8 +59,7 @@ std::string ListedFailure(const SuiteReport::Entry& entry, uint64_t seeds) {
 }  // namespace
 
 bool SuiteReport::IsIgnored(const std::string& name) const {
-  return std::any_of(ignored_.begin(), ignored_.end(),
-                     [&](const std::string& part) { return name.find(part) != std::string::npos; });
+  return std::any_of(ignored_.begin(), ignored_.end(), [&](const std::string& part) { return name.contains(part); });
 }
 
 bool SuiteReport::Accepts(const RunSummary& run) const {

@@ -201,7 +201,7 @@ std::vector<std::string> SweepExercise::UntriedOutages() const {
 }
 
 size_t SweepExercise::TriedPairs() const {
-  const auto is_pair = [](const auto& entry) { return entry.first.find(kPairSeparator) != std::string::npos; };
+  const auto is_pair = [](const auto& entry) { return entry.first.contains(kPairSeparator); };
   return static_cast<size_t>(std::ranges::count_if(outages_, is_pair));
 }
 

@@ -112,7 +112,7 @@ def write_npm_package(output: Path, version: str, releases: dict[str, Files]) ->
     release = next(iter(releases.values()))
     # Without "os" and "cpu", since those would make `npm install` fail for a project's developers on macOS.
     manifest = {"name": NAME, "version": version, "description": SUMMARY, "license": LICENSE, "type": "commonjs",
-                "main": "gyre.js", "types": "gyre.d.ts", "bin": {"gyre": "bin/gyre"}, "engines": {"node": ">=18"}}
+                "main": "gyre.js", "types": "gyre.d.ts", "bin": {"gyre": "bin/gyre"}, "engines": {"node": ">=26"}}
     files = {"package.json": text(json.dumps(manifest, indent=2) + "\n"), **license_and_readme(release),
              "gyre.js": release[LIBRARIES + "gyre.js"], "gyre.d.ts": release[LIBRARIES + "gyre.d.ts"],
              "bin/gyre": File(Path(__file__).with_name("npm-launcher").read_bytes(), 0o755),

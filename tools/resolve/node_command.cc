@@ -47,7 +47,7 @@ struct FirstCommand {
   size_t end = 0;  // at an operator, at the next command, or at the end of the line
 };
 
-bool IsOneOf(char c, std::string_view set) { return set.find(c) != std::string_view::npos; }
+bool IsOneOf(char c, std::string_view set) { return set.contains(c); }
 
 // For a character outside of quotes. gyre's placeholders have braces too.
 bool Expands(std::string_view line, size_t at, const ScannedWord& word) {

@@ -93,7 +93,8 @@ absl::StatusOr<ComposeCluster> OldStack(std::string_view option, const std::stri
 Relocation MoveToCheckout(const std::string& directory) {
   const std::string here = RealPathOf(".");
   const Relocation of_root = {{{Project::Around(here).root(), RealPathOf(directory)}}};
-  return IsDirectory(of_root.ToReal(here)) ? of_root : Relocation{{{here, RealPathOf(directory)}}};
+  if (IsDirectory(of_root.ToReal(here))) return of_root;
+  return {{{here, RealPathOf(directory)}}};
 }
 
 void TakeServers(const RunConfig& source, RunConfig* config) {

@@ -94,7 +94,7 @@ void RecordInputs(const ComposeCluster& cluster, RunConfig* config) {
 // Docker names a project after its directory, and that name is part of host names and of the names of built images.
 void KeepNamesOfProject(const std::string& project, const Container& before, Container* after) {
   const auto without_project = [&](std::vector<std::string> names) {
-    std::erase_if(names, [&](const std::string& name) { return name.find(project) != std::string::npos; });
+    std::erase_if(names, [&](const std::string& name) { return name.contains(project); });
     return names;
   };
   const auto is_known = [&](const std::string& name) {

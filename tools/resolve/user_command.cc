@@ -58,8 +58,7 @@ absl::StatusOr<std::string> FindCommand(const std::string& name, const Environme
   }
   absl::StatusOr<std::string> bin = ResolveProgram(name, path, directory);
   if (bin.ok()) return bin;
-  const std::string advice = name.find(' ') != std::string::npos
-                                 ? Concat("; for a shell command line, use -- sh -c ", ShellWord(name))
+  const std::string advice = name.contains(' ') ? Concat("; for a shell command line, use -- sh -c ", ShellWord(name))
                              : absl::IsPermissionDenied(bin.status()) ? "."
                                                                       : "; give the command's path, or a name on PATH.";
   return absl::Status(bin.status().code(),
@@ -195,7 +194,7 @@ std::string NativeCommand(const RunConfig& config) {
   const Words& typed = config.provenance.run_words;
   Words words;
   for (size_t i = 1; i < typed.size() && typed[i - 1] != "--"; ++i) {
-    if (typed[i - 1] == "--env" && typed[i].find('=') != std::string::npos) words.push_back(typed[i]);
+    if (typed[i - 1] == "--env" && typed[i].contains('=')) words.push_back(typed[i]);
   }
   if (!words.empty()) words.insert(words.begin(), "env");
   return PrintedCommand(config).Add(words).Add(TestCommandOf(config)).Text();

@@ -71,10 +71,10 @@ absl::Status CheckClients(const RunConfig& run) {
 
 // Rejects strings that the kernel would truncate, or read as another environment variable.
 absl::Status CheckWords(const RunConfig& run) {
-  const auto is_cut = [](const std::string& text) { return text.find('\0') != std::string::npos; };
+  const auto is_cut = [](const std::string& text) { return text.contains('\0'); };
   const auto is_bad = [&](const auto& variable) {
     const auto& [name, value] = variable;
-    return name.empty() || name.find('=') != std::string::npos || is_cut(name) || is_cut(value);
+    return name.empty() || name.contains('=') || is_cut(name) || is_cut(value);
   };
   for (const Program* program : ProgramsOf(run)) {
     if (is_cut(program->bin) || std::any_of(program->args.begin(), program->args.end(), is_cut)) {

@@ -12,7 +12,7 @@ namespace {
 bool ReportsError(const CodeFrame& frame) {
   const std::string name = absl::AsciiStrToLower(frame.line.function);
   return std::ranges::any_of(std::array{"assert", "fatal", "panic"},
-                             [&](const char* part) { return name.find(part) != std::string::npos; });
+                             [&](const char* part) { return name.contains(part); });
 }
 
 }  // namespace
@@ -45,7 +45,7 @@ void StartStacksAtAssertions(RunResult* result) {
         result->code_events[static_cast<size_t>(crash - result->code_events.data())].frames;
     const auto failed = std::ranges::find_if(frames, [&](const CodeFrame& frame) {
       const std::string place = Concat(frame.line.file.substr(frame.line.file.rfind('/') + 1), ":", frame.line.number);
-      return !frame.line.file.empty() && assertion->AsString().find(place) != std::string::npos;
+      return !frame.line.file.empty() && assertion->AsString().contains(place);
     });
     if (failed != frames.end()) frames.erase(frames.begin(), failed);
   }

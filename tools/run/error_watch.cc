@@ -17,7 +17,7 @@ constexpr size_t kErrorColumns = 200;
 
 // 2 for the name of an exception, 1 for a log level, otherwise 0.
 int ErrorRankOf(std::string_view text) {
-  const auto has = [&](std::string_view word) { return text.find(word) != std::string_view::npos; };
+  const auto has = [&](std::string_view word) { return text.contains(word); };
   if (has("Error:") || has("Exception") || has("Violation:") || (has("panic") && !text.starts_with("panic("))) return 2;
   return has("ERROR") || has("[E]") || has("=error") || has("[error]") || has(R"("level":"error")") ? 1 : 0;
 }

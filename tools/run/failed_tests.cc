@@ -40,7 +40,7 @@ FailedTests FailedTestsOf(const TestResults& results, const Program& program, co
   words.insert(words.begin(), program.bin);
   const auto binary_contains = [&](std::string_view text) {
     const std::string binary = ReadFile(program.bin).value_or("");
-    return binary.starts_with("\177ELF") && binary.find(text) != std::string::npos;
+    return binary.starts_with("\177ELF") && binary.contains(text);
   };
   const std::string package = results.npm_script.empty() ? "" : ReadFile(directory + "/package.json").value_or("");
   failed.missing_proof = MissingProofOf(results, {words, program.env, binary_contains, package});
@@ -75,7 +75,7 @@ bool HasText(std::string_view output, std::string_view text) {
     std::erase_if(letters, absl::ascii_isspace);
     return letters;
   };
-  return plain(output).find(plain(text)) != std::string::npos;
+  return plain(output).contains(plain(text));
 }
 
 bool HasSimilarText(std::string_view output, std::string_view text) {

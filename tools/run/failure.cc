@@ -44,7 +44,7 @@ bool IsRoughlySame(const Failure& saved, const Failure& now) {
 
 FailureMatch Compare(const Failure& saved, const Failure& now, bool is_edited) {
   using enum FailureMatch;
-  if (saved.is_approximate || (saved.is_partly_masked && now.message.find(kMasked) != std::string::npos)) {
+  if (saved.is_approximate || (saved.is_partly_masked && now.message.contains(kMasked))) {
     return IsRoughlySame(saved, now) ? kSame : kOther;
   }
   if (saved.anomaly != now.anomaly) return kOther;

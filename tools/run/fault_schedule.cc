@@ -127,9 +127,7 @@ Duration LongestExtensionOf(const RunConfig& config) {
 }
 
 bool PacesAllClients(const RunConfig& config) {
-  const auto is_singleton = [](const std::string& path) {
-    return path.find("/singleton_driver_") != std::string::npos;
-  };
+  const auto is_singleton = [](const std::string& path) { return path.contains("/singleton_driver_"); };
   return std::ranges::none_of(config.nodes, [&](const NodeConfig& node) {
     return (node.traits.paces_itself && !config.repeats_client) ||
            (node.container.has_value() && std::ranges::any_of(node.container->test_commands, is_singleton));

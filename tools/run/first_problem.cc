@@ -52,7 +52,7 @@ void AddFailedTest(const ProblemTexts& facts, Failure* failure) {
   };
   // The identity has lost the digits of a secret, so the mask would miss the rest of it.
   const std::string headline = after_test(facts["headline"]);
-  const bool has_secret = test_output::Contains(headline, kMasked);
+  const bool has_secret = headline.contains(kMasked);
   failure->message = has_secret ? test_output::MaskValues(headline) : after_test(facts["identity"]);
 }
 

@@ -56,7 +56,7 @@ bool AnyOf(const Words& words, Predicate matches) {
 bool IsSecretWord(std::string_view word) {
   return !AnyOf(kOrdinaryWords, [&](std::string_view ordinary) { return word == ordinary; }) &&
          (AnyOf(kSecretWordEndings, [&](std::string_view ending) { return word.ends_with(ending); }) ||
-          AnyOf(kSecretWordParts, [&](std::string_view part) { return word.find(part) != std::string_view::npos; }));
+          AnyOf(kSecretWordParts, [&](std::string_view part) { return word.contains(part); }));
 }
 
 }  // namespace
@@ -81,7 +81,7 @@ bool IsCredentialName(std::string_view name) {
                                            "requirepass", "secret",      "secretkey", "signature",     "token"};
   const std::vector<std::string> words = WordsOfName(name.substr(0, kMaxNameBytes));
   const std::string letters = absl::StrJoin(words, "");
-  return std::ranges::any_of(kParts, [&](std::string_view part) { return letters.find(part) != std::string::npos; }) ||
+  return std::ranges::any_of(kParts, [&](std::string_view part) { return letters.contains(part); }) ||
          std::ranges::any_of(kEndings, [&](std::string_view ending) { return letters.ends_with(ending); }) ||
          std::ranges::count(words, "secret") > 0 || (words.size() > 1 && words.back() == "pass");
 }

@@ -146,7 +146,7 @@ std::vector<ValueMasker::Match> ValueMasker::FindLiterally(std::string_view text
 std::vector<ValueMasker::Match> ValueMasker::Find(std::string_view text) const {
   if (empty()) return {};
   std::vector<Match> found = FindLiterally(text);
-  const auto has = [&](char c) { return text.find(c) != std::string_view::npos; };
+  const auto has = [&](char c) { return text.contains(c); };
   if (!has('\\') && !has('%') && !has('+')) return found;
   std::vector<Match> escaped = FindLiterally(WithoutEscapes(text));
   std::vector<size_t> offsets;

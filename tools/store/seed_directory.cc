@@ -31,7 +31,7 @@ bool LooksLikeSeedFile(const fs::path& path) {
   std::error_code ignored;
   if (path.extension() != ".json" || !fs::is_regular_file(path, ignored)) return false;
   const std::string text = ReadTextFile(path).value_or("");
-  return text.find("\"expect\"") != std::string::npos && text.find("\"story\"") != std::string::npos;
+  return text.contains("\"expect\"") && text.contains("\"story\"");
 }
 
 void AddSeedFiles(const fs::path& directory, bool is_top, std::vector<std::string>* paths) {

@@ -16,7 +16,7 @@ namespace gyre {
 struct NodePort {
   NodeId node;
   uint16_t number = 0;
-  auto operator<=>(const NodePort&) const = default;  // NOLINT(modernize-use-nullptr): clang-tidy 14 misreads this
+  auto operator<=>(const NodePort&) const = default;
 };
 
 // A TCP connection, or the datagrams between two ports. "from" is the side that started it.

@@ -70,7 +70,7 @@ constexpr PgRule kPgRules[] = {
 };
 constexpr PgRule kPgLogin = {0, "Z", "RKvE"};
 
-bool IsPgOneOf(char type, std::string_view types) { return types.find(type) != std::string_view::npos; }
+bool IsPgOneOf(char type, std::string_view types) { return types.contains(type); }
 
 PgFrame ReadPgFrame(WireReader* stream) {
   const auto type = static_cast<char>(stream->Byte());

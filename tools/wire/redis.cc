@@ -28,7 +28,7 @@ bool IsRedisName(std::string_view word) { return word.find_first_of(" \"'=") == 
 // `last` is the string before it, which may be its key or field: HSET user password VALUE.
 bool ReadRespValue(WireReader* reader, int depth, std::string_view* last, WireMessage* message) {
   const auto type = static_cast<char>(reader->Byte());
-  const auto is_one_of = [&](std::string_view types) { return types.find(type) != std::string_view::npos; };
+  const auto is_one_of = [&](std::string_view types) { return types.contains(type); };
   const auto add = [&](std::string_view word) { AppendPart(" ", word.empty() ? "\"\"" : word, &message->head); };
   const std::string_view line = reader->Until(kRespLineEnd);
   if (!reader->ok() || depth > kMaxRespDepth) return false;
@@ -126,7 +126,7 @@ class RedisSession {
       WireMessage request{client_.offset()};
       std::string_view last;
       if (!client_.rest().starts_with('*') || !ReadRespValue(&client_, 0, &last, &request)) {
-        const bool is_cut = !client_.ok() && conversation_.client().find(kRespLineEnd) != std::string_view::npos;
+        const bool is_cut = !client_.ok() && conversation_.client().contains(kRespLineEnd);
         if (!is_cut && request.begin == 0) return {};
         if (!is_cut) exchanges_.StopAt(request.begin, conversation_);
         break;

@@ -31,7 +31,7 @@ struct SeedOutcome {
   // A child sends these.
   ExitStatus status = ExitStatus::kUsage;  // of the replay itself, until Conclude compares the result with `expect`
   std::string text;
-  ScenarioRun run = ScenarioRun();  // with braces, GCC 12 reports an uninitialized member
+  ScenarioRun run = ScenarioRun();  // with braces, GCC reports an uninitialized member
   bool has_edits = false;
 
   bool outdated = false;  // it does not fail as expected, and need not, since gyre's rules have changed

@@ -37,7 +37,7 @@ std::vector<PrivateVariable> TakePrivateVariables(const std::string& project, Ru
   std::vector<PrivateVariable> variables = PrivateVariablesOf(*config, project);
   for (const PrivateVariable& each : variables) {
     // A replay reads env files again. A workload program may have copied the value into its operations.
-    const bool is_secret = !each.file.empty() || script.find(each.value) != std::string::npos;
+    const bool is_secret = !each.file.empty() || script.contains(each.value);
     if (is_secret && each.value.size() >= kMinSearchedSecretBytes) {
       config->secrets.push_back(MakeSecret(each.name, each.value, each.file));
     }

@@ -190,7 +190,7 @@ bool IsUsedOtherwise(const Call& call, const RenameOperand& operand, const std::
     });
   }
   const auto holds_lock = [&](int fd) {
-    return ReadFile(Concat("/proc/", call.pid(), "/fdinfo/", fd)).value_or("").find("\nlock:") != std::string::npos;
+    return ReadFile(Concat("/proc/", call.pid(), "/fdinfo/", fd)).value_or("").contains("\nlock:");
   };
   if (has_other_name(file) || descriptors.size() > 1 || std::ranges::any_of(descriptors, holds_lock)) return true;
   const auto maps_it = [&](const Mapping& mapping) {

@@ -104,7 +104,7 @@ void FindCountedFunctions(pid_t pid, const Mapping& code, bool counts_allocation
   } else {
     const size_t before = found->size();
     const auto add_tier_up = [&](const ElfImage::Symbol& symbol) {
-      const auto has = [&](std::string_view part) { return symbol.name.find(part) != std::string_view::npos; };
+      const auto has = [&](std::string_view part) { return symbol.name.contains(part); };
       // A name with a dot is a part of a function, such as its cold blocks.
       if (symbol.type == STT_FUNC && std::ranges::any_of(kTierUpNames, has) && !has(".")) {
         weight = kTierUpWeight;

@@ -37,8 +37,7 @@ constexpr std::string_view kLockFunctions[] = {"pthread_mutex_lock", "pthread_rw
 bool IsUsersFrame(const CodeFrame& frame) { return frame.owner == CodeFrame::Owner::kUser; }
 
 bool IsInFunction(const Frames& frames, std::string_view part) {
-  return std::ranges::any_of(
-      frames, [&](const CodeFrame& frame) { return frame.line.function.find(part) != std::string::npos; });
+  return std::ranges::any_of(frames, [&](const CodeFrame& frame) { return frame.line.function.contains(part); });
 }
 
 bool IsInLockFunction(const Frames& frames) {

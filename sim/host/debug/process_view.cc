@@ -46,8 +46,7 @@ std::vector<Library> LibrariesAt(pid_t tid, uint64_t debug_header) {
   for (size_t i = 0; i < kMaxListLength && ReadValue(tid, at, &entry); ++i) {
     std::string path;
     // The first entry is the program itself, and the vDSO has no file.
-    if (i > 0 && ReadString(tid, reinterpret_cast<uint64_t>(entry.l_name), PATH_MAX, &path) &&
-        path.find('/') != std::string::npos) {
+    if (i > 0 && ReadString(tid, reinterpret_cast<uint64_t>(entry.l_name), PATH_MAX, &path) && path.contains('/')) {
       path = std::filesystem::path(LinkTarget(Concat("/proc/", tid, "/cwd"))) / path;
       libraries.push_back({path, at, entry.l_addr, reinterpret_cast<uint64_t>(entry.l_ld)});
     }

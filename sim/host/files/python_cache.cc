@@ -70,9 +70,7 @@ std::string InterpreterOf(const NodeState& node, const Process& process) {
 }
 
 // An import hook that rewrites sources overrides or replaces this method of Python's loader. Bytecode would bypass it.
-bool NamesHookMethod(const std::string& file) {
-  return ReadFile(file).value_or("").find("source_to_code") != std::string::npos;
-}
+bool NamesHookMethod(const std::string& file) { return ReadFile(file).value_or("").contains("source_to_code"); }
 
 bool MayRewriteSources(NodeState& node, const Process& process) {
   for (; !node.unchecked_modules.empty(); node.unchecked_modules.pop_back()) {

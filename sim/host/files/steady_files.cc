@@ -26,7 +26,7 @@ constexpr size_t kNameOffset = 3;
 
 // An editor's language server or a native test run writes to caches at any time, and programs verify their content.
 bool IsInCache(const NodeState& node, const std::string& path) {
-  const auto has = [&](std::string_view part) { return Concat(path, "/").find(part) != std::string::npos; };
+  const auto has = [&](std::string_view part) { return Concat(path, "/").contains(part); };
   if (has("/__pycache__/") || has("/.pytest_cache/") || has("/node_modules/.cache/") || path.starts_with("/tmp/jest_"))
     return true;
   const Project project(node.config->relocation.ToReal(ProjectOf(*node.spec)));

@@ -70,7 +70,7 @@ struct DnsAnswer {
 // `words` are an address and its names.
 void AnswerFromLine(const std::vector<std::string>& words, const DnsQuestion& question, DnsAnswer* answer) {
   SixAddress bytes = {};
-  const bool is_six = words[0].find(':') != std::string::npos;
+  const bool is_six = words[0].contains(':');
   if (words.size() < 2 || inet_pton(is_six ? AF_INET6 : AF_INET, words[0].c_str(), bytes.data()) != 1) return;
   const auto is_asked = [&](const std::string& name) { return absl::EqualsIgnoreCase(name, question.name); };
   if (question.type == kPointer) {

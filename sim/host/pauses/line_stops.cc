@@ -105,7 +105,7 @@ void LineStops::VisitCode(const Thread& thread, uint64_t start, uint64_t end,
   const bool needs_libraries = windows_ != nullptr ? draws_.prefers_libraries() : may_pause();
   for (Mapping mapping : ReadMappings(thread.tid, start, end)) {
     if (!mapping.executable || mapping.writable || mapping.shared) continue;
-    if (watches_python() && mapping.path.find("python") != std::string::npos) SpaceOf(thread).may_have_python = true;
+    if (watches_python() && mapping.path.contains("python")) SpaceOf(thread).may_have_python = true;
     const LineTable* table = tables_.LinesOf(*thread.process, mapping, needs_libraries);
     if (table == nullptr || node_.config->omits_breakpoints) continue;
     // The kernel may have merged the new mapping with its neighbors.

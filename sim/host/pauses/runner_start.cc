@@ -50,7 +50,7 @@ constexpr uint32_t kLoadsAtTestFile = 1'000'000;
 
 bool IsNamedLikeTest(std::string_view path) {
   const std::string_view name = path.substr(path.rfind('/') + 1);
-  const auto has = [&](std::string_view part) { return name.find(part) != std::string_view::npos; };
+  const auto has = [&](std::string_view part) { return name.contains(part); };
   return name.starts_with("test_") || has("_test.") || has(".test.") || has(".spec.");
 }
 
@@ -92,7 +92,7 @@ uint64_t RunnerStart::NameOf(const Thread& thread) const {
 void RunnerStart::OnExec(const Thread& thread) {
   if (progress_.sign != Sign::kNone || (phase_ != Phase::kStart && node_.config->runner_loads > 0)) return;
   const std::string path = LinkOf(thread, "exe");
-  const bool is_installed = path.find("/bin/") != std::string::npos && !path.starts_with(ProjectOf(*node_.spec) + "/");
+  const bool is_installed = path.contains("/bin/") && !path.starts_with(ProjectOf(*node_.spec) + "/");
   if (!path.ends_with("/java") && (is_installed || own_.IsLibrary(path) || IsRuntimeBinary(path))) return;
   progress_.sign = progress_.loads == 0 ? Sign::kProgram : Sign::kWait;
   CountLoad(thread);

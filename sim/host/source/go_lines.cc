@@ -204,7 +204,7 @@ bool GoLines::IsOfGo(const SourceLine& line) const {
   if (!root_.empty()) return line.file.starts_with(root_);
   if (!module_.empty() && line.file.starts_with(module_)) return false;
   // Test binaries of older versions record no module. An unknown directory counts as the user's.
-  return kStandardDirectories.find(" " + line.file.substr(0, line.file.find('/')) + " ") != std::string_view::npos;
+  return kStandardDirectories.contains(" " + line.file.substr(0, line.file.find('/')) + " ");
 }
 
 }  // namespace gyre

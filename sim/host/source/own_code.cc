@@ -13,14 +13,13 @@ constexpr std::string_view kRuntimeNames[] = {"beam",      "docker",  "go",     
 
 template <typename Parts>
 bool HasAnyPart(std::string_view path, const Parts& parts) {
-  return std::any_of(std::begin(parts), std::end(parts),
-                     [&](std::string_view part) { return path.find(part) != std::string_view::npos; });
+  return std::any_of(std::begin(parts), std::end(parts), [&](std::string_view part) { return path.contains(part); });
 }
 
 }  // namespace
 
 bool IsRuntimeBinary(std::string_view path) {
-  if (path.find("/lib-dynload/") != std::string_view::npos) return true;  // CPython's own modules
+  if (path.contains("/lib-dynload/")) return true;  // CPython's own modules
   const std::string_view file = path.substr(path.rfind('/') + 1);
   const bool is_installed = path.substr(0, path.size() - file.size()).ends_with("/bin/");
   if (!is_installed && file.find(".so") == std::string_view::npos) return false;

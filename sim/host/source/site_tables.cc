@@ -29,7 +29,7 @@ ScopedFd OpenBinary(const Process& process, const std::string& path) {
 
 // Whether a user's command finds the program on its PATH, or the program is a helper of such a tool.
 bool IsTool(const NodeSpec& spec, const std::filesystem::path& program) {
-  if (program.native().find("/libexec/") != std::string::npos) return true;
+  if (program.native().contains("/libexec/")) return true;
   for (const auto& [name, value] : spec.program.env) {
     if (name != "PATH") continue;
     for (const absl::string_view directory : absl::StrSplit(value, ':')) {
@@ -60,7 +60,7 @@ void SiteTables::ShareWithForks() { TablesOfForks(); }
 const LineTable* SiteTables::LinesOf(const Process& process, const Mapping& mapping, bool needs_libraries) {
   const std::string& path = mapping.path;
   // An installed program is a tool when a test runs it, but it is the system under test when a node does.
-  const bool is_shared_library = path.find(".so") != std::string::npos;
+  const bool is_shared_library = path.contains(".so");
   const bool is_server = !node_.spec->command.has_value() && !is_shared_library;
   const bool is_own = is_server || !own_.IsLibrary(path);
   const bool is_needed = is_own || own_.may_add() || needs_libraries;

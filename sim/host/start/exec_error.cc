@@ -43,7 +43,7 @@ std::string WhyNotRun(const std::string& bin, int error) {
   switch (error) {
     case ENOENT:
       if (!exists) return "there is no such file; check the path";
-      if (script && first_line.find('\r') != std::string::npos) {
+      if (script && first_line.contains('\r')) {
         return "its first line ends in a carriage return, which becomes part of the interpreter's name; save it with "
                "Unix line endings";
       }

@@ -10,7 +10,7 @@ namespace {
 
 using PathMember = std::string MovedDirectory::*;
 
-bool IsSeparator(char c) { return std::string_view(":=,; \t\n'\"").find(c) != std::string_view::npos; }
+bool IsSeparator(char c) { return std::string_view(":=,; \t\n'\"").contains(c); }
 
 bool NamesAt(const std::string& text, size_t at, const std::string& directory) {
   if ((at > 0 && !IsSeparator(text[at - 1])) || text.compare(at, directory.size(), directory) != 0) return false;

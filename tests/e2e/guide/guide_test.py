@@ -157,7 +157,7 @@ class Page:
         for name, real in self.stored_runs().items():
             command = command.replace(name, real)
         # Only Debian's programs, since another Python would give other runs.
-        environment = {**os.environ, "PATH": f"{GYRE.parent}:/usr/bin:/bin", "COLUMNS": str(COLUMNS),
+        environment = {**os.environ, "PATH": f"{GYRE.parent}:/usr/local/bin:/usr/bin:/bin", "COLUMNS": str(COLUMNS),
                        "DOCS": str(ROOT / "docs"), "GYRE_IMAGES": str(self.scratch / "images")}
         environment.pop("GYRE_UPDATE_GOLDEN", None)
         if self.directory.name == "testcontainers":  # It needs a newer Node.js than Debian's.
@@ -225,7 +225,7 @@ class Page:
             pass
         elif part["directive"] == "needs":
             program, package = part["argument"].split()
-            if not shutil.which(program, path="/usr/bin:/bin"):
+            if not shutil.which(program, path="/usr/local/bin:/usr/bin:/bin"):
                 self.missing = f"SKIPPED: {program} is not installed: tools/install-packages {package}"
         elif part["directive"] == "setup":
             self.check_command(part["argument"], "none", [])

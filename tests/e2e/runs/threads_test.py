@@ -75,7 +75,7 @@ class Threads(runs.RunsTestCase):
         self.gyre("replay", "store/latest", "--override", "none", status=0)
 
     def test_a_thread_is_preempted_right_after_it_has_woken_another(self):
-        subprocess.run(["c++", "-std=c++17", "-O1", "-pthread", self.write("wakes.cc", WAKING_NODE), "-o", self.path("wakes")],
+        subprocess.run(["c++", "-std=c++23", "-O1", "-pthread", self.write("wakes.cc", WAKING_NODE), "-o", self.path("wakes")],
                        check=True)
         sweep = ("sweep", "-w", "echo", "--bin", "./wakes", "--node-count", "4", "--time-limit", "0.5", "--fixed",
                  *runs.FIRST_FAILURE)

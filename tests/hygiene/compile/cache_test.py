@@ -27,7 +27,7 @@ class Cache(unittest.TestCase):
             (checkout / name).write_text(text)
         shutil.copy(ROOT / "meson_options.txt", checkout)
         shutil.copytree(ROOT / "tools/compile", checkout / "tools/compile")
-        env = {"PATH": "/usr/bin:/bin", "CCACHE_DIR": os.fspath(self.cache), "CXX": f"ccache {compiler}"}
+        env = {"PATH": os.environ["PATH"], "CCACHE_DIR": os.fspath(self.cache), "CXX": f"ccache {compiler}"}
         done = subprocess.run("ccache -z && meson setup build && ccache -z && ninja -C build && ccache --print-stats", shell=True,
                               cwd=checkout, env=env, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
@@ -36,7 +36,7 @@ class Cache(unittest.TestCase):
         return subprocess.run([checkout / "build/answer"], check=False).returncode, misses
 
     def test_checkouts_share_the_cache(self):
-        for compiler, cached in ("clang++", 1), ("g++", 2):
+        for compiler, cached in ("clang++-22", 1), ("g++", 2):
             with self.subTest(compiler), tempfile.TemporaryDirectory() as scratch:
                 self.cache = Path(scratch, "cache")
                 self.assertEqual(self.build(Path(scratch, "first"), compiler), (42, cached))
@@ -52,11 +52,11 @@ class Cache(unittest.TestCase):
             self.assertEqual(self.build(Path(scratch, "second"), "g++", **changed)[0], 42)
 
     def test_a_header_is_replaced_by_an_older_file(self):
-        for compiler in "clang++", "g++":
+        for compiler in "clang++-22", "g++":
             with self.subTest(compiler), tempfile.TemporaryDirectory() as scratch:
                 self.cache, checkout = Path(scratch, "cache"), Path(scratch, "checkout")
                 self.build(checkout, compiler)
-                env = {"PATH": "/usr/bin:/bin", "CCACHE_DIR": os.fspath(self.cache)}
+                env = {"PATH": os.environ["PATH"], "CCACHE_DIR": os.fspath(self.cache)}
                 program = checkout / "build/answer"
                 built = program.stat().st_mtime_ns
                 subprocess.run(["ninja", "-C", checkout / "build"], env=env, check=True)

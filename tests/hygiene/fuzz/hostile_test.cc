@@ -127,9 +127,7 @@ TEST_CASE("a transaction of very many micro-operations") {
     const char* kind;
     const char* write;
   } kRows[] = {{"txn-list-append", "append"}, {"txn-rw-register", "w"}, {"kafka", "send"}};
-  for (const auto& row : kRows) {
-    const char* const kind = row.kind;  // Clang 14 cannot capture a structured binding
-    const char* const write = row.write;
+  for (const auto& [kind, write] : kRows) {
     CAPTURE(std::string(kind));
     for (const int keys : {1, 2, kMops}) {
       CAPTURE(keys);

@@ -18,7 +18,7 @@ from pathlib import Path
 
 PROGRAM = "clang-tidy-22"
 COMPILER = "clang++-22"  # clang-tidy reads only the precompiled headers of its own version
-FLAGS = ("-std=c++20", "-D_FILE_OFFSET_BITS=64", "-D_GNU_SOURCE", "-I.", "-Itests/programs/guests",
+FLAGS = ("-std=c++23", "-D_FILE_OFFSET_BITS=64", "-D_GNU_SOURCE", "-I.", "-Itests/programs/guests",
          "-Itests/programs/guests/x86_64", "-Itests/programs/nodes/cpp", "-isystem/usr/share/include/llhttp")
 # The analyzer follows paths only in the main file, unless that file has a name like this one.
 UNIT_NAME = "UnifiedSource.cc"

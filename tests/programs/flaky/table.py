@@ -28,7 +28,7 @@ NATIVE_LIMIT_S = 5
 # its ending, {main} its first class.
 LANGUAGES = {
     ".c": ("cc -g -O1 -pthread {file} -o {name}", "./{name}"),
-    ".cc": ("c++ -std=c++20 -g -O0 -pthread {file} -o {name}", "./{name}"),
+    ".cc": ("c++ -std=c++23 -g -O0 -pthread {file} -o {name}", "./{name}"),
     ".go": ("go build -o {name} {file}", "./{name}"),
     ".java": ("javac {file}", "java {main}"),
     ".js": ("", "node {file}"),

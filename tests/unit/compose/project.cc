@@ -83,7 +83,7 @@ std::string ShowNode(const ContainerNode& node, const std::string& project) {
   if (container.user != User{.home = "/root"}) lines.Add("user", ShowUser(container.user));
   if (!container.host_name.empty()) lines.Add("host", container.host_name);
   for (const std::string& name : container.names) {
-    const bool is_usual = name.starts_with(project + "-") || name.find(Concat(".", project, "_")) != std::string::npos;
+    const bool is_usual = name.starts_with(project + "-") || name.contains(Concat(".", project, "_"));
     if (!is_usual) lines.Add("also", name);
   }
   if (container.address != 0) lines.Add("address", ShowAddress(container.address));

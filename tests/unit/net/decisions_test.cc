@@ -77,8 +77,7 @@ TEST_CASE("a reseed ends what was said of all of a kind, but for operations; wha
   Decisions decisions(1, {{"delay", "*", 9, 0}, {"delay", "0000000000000005", 3, 0}, {"operation", "*", 0, 0},
                           {"reseed", "", 2, 100}});
   for (const auto& [at, delay] : {std::pair{99, 9}, std::pair{100, 7}, std::pair{101, 7}}) {
-    const auto& shown = at;  // Clang 14 cannot capture a structured binding
-    CAPTURE(shown);
+    CAPTURE(at);
     CHECK(decisions.Choose("delay", 4, Instant(at), 0, Seven) == delay);
     CHECK(decisions.Choose("delay", 5, Instant(at), 0, Seven) == 3);
     CHECK(decisions.Choose("operation", 4, Instant(at), -1, Seven) == 0);
@@ -88,8 +87,7 @@ TEST_CASE("a reseed ends what was said of all of a kind, but for operations; wha
 TEST_CASE("what is said of all of a kind behind a reseed holds under it") {
   Decisions decisions(1, {{"loss", "*", 1, 0}, {"reseed", "", 2, 100}, {"delay", "*", 9, 0}});
   for (const auto& [at, loss] : {std::pair{99, 1}, std::pair{100, 7}}) {
-    const auto& shown = at;  // Clang 14 cannot capture a structured binding
-    CAPTURE(shown);
+    CAPTURE(at);
     CHECK(decisions.Choose("delay", 4, Instant(at), 0, Seven) == 9);
     CHECK(decisions.Choose("loss", 4, Instant(at), 0, Seven) == loss);
   }

@@ -119,8 +119,7 @@ TEST_CASE("in a large ring every node hears a majority, both ways") {
     for (uint64_t seed = 0; seed < 10; ++seed) {
       const Grudge grudge = Make("majorities-ring", count, seed);
       for (const auto& [node, dropped] : grudge) {
-        const auto& shown = node;  // Clang 14 cannot capture a structured binding
-        INFO(count << " nodes, seed " << seed << ", " << shown);
+        INFO(count << " nodes, seed " << seed << ", " << node);
         const size_t heard = count - dropped.size();
         CHECK(heard >= count / 2 + 1);
         CHECK(heard <= count / 2 + 2);
@@ -142,8 +141,7 @@ TEST_CASE("nobody drops itself, every node is listed, and each node has its turn
       }
     }
     for (const auto& [node, count] : cut) {
-      const auto& shown = node;  // Clang 14 cannot capture a structured binding
-      INFO(kind.name << " " << shown);
+      INFO(kind.name << " " << node);
       CHECK(count > 10);
     }
   }

@@ -73,8 +73,7 @@ TEST_CASE("what becomes of a line") {
        "@always-wrong-asserts-false"},
   };
   for (const auto& [text, expected] : kRows) {
-    const auto& shown = text;  // Clang 14 cannot capture a structured binding
-    CAPTURE(shown);
+    CAPTURE(text);
     CHECK(Told({text}) == Golden(expected));
   }
 }

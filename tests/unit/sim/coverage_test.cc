@@ -45,8 +45,7 @@ TEST_CASE("a pair is two messages that a node took one behind the other") {
       {"0 0a 0", "(other)-a a-(other)"},  // bodies without a type
   };
   for (const auto& [events, expected] : kRows) {
-    const auto& shown = events;  // Clang 14 cannot capture a structured binding
-    CAPTURE(shown);
+    CAPTURE(events);
     CHECK(PairsOf(events) == expected);
   }
 }

@@ -90,8 +90,7 @@ TEST_CASE("no partition is planned that cuts nobody off") {
       {5, {"majorities-ring", "majority", "minority-third", "one", "one-way"}},
   };
   for (const auto& [count, drawn] : kDrawn) {
-    const auto& shown = count;  // Clang 14 cannot capture a structured binding
-    CAPTURE(shown);
+    CAPTURE(count);
     const std::vector<std::string> nodes(kNodes.begin(), kNodes.begin() + static_cast<std::ptrdiff_t>(count));
     std::set<std::string> kinds;
     for (uint64_t seed = 0; seed < 20; ++seed) {
@@ -281,8 +280,7 @@ TEST_CASE("a fault as Json reads back equal; what is none is named") {
       {R"({"at": 1, "f": "start-partition", "kind": "one", "grudge": {"n1": "n2"}})", "@fault-grudge-not-about-2"},
   };
   for (const auto& [text, error] : kWrong) {
-    const auto& shown = text;  // Clang 14 cannot capture a structured binding
-    CAPTURE(std::string(shown));
+    CAPTURE(std::string(text));
     const absl::StatusOr<Fault> fault = FaultFromJson(ParseJson(text).value(), kNodes);
     REQUIRE_FALSE(fault.ok());
     CHECK(std::string(fault.status().message()) == GoldenExcerpt(error));

@@ -149,7 +149,7 @@ std::vector<std::string> FailoverWarnings(int64_t after_kill, int64_t after_paus
 }
 
 TEST_CASE("a sweep warns if only a refused connection causes a failover") {
-  CHECK(FailoverWarnings(10, 1000).at(0).find("while db0 was dead, but 0%") != std::string::npos);
+  CHECK(FailoverWarnings(10, 1000).at(0).contains("while db0 was dead, but 0%"));
   CHECK(FailoverWarnings(10, 40).empty());
   CHECK(FailoverWarnings(1000, 1000).empty());
 }

@@ -451,8 +451,7 @@ TEST_CASE("a config that lacks an option has its default, but for what no run ca
   const Json whole = ConfigToJson(run);
   const Json defaults = ConfigToJson(RunConfig());
   for (const auto& [name, value] : whole.AsObject()) {
-    const auto& shown = name;  // Clang 14 cannot capture a structured binding
-    CAPTURE(shown);
+    CAPTURE(name);
     Json part{Json::Object{}};
     for (const auto& [other, kept] : whole.AsObject()) {
       if (other != name) part.Set(other, kept);

@@ -95,8 +95,7 @@ TEST_CASE("what is no seed file, in full text") {
       {with("\"result\"", "\"other\""), "@member-missing-2"},
   };
   for (const auto& [text, why] : rows) {
-    const auto& shown = why;  // Clang 14 cannot capture a structured binding
-    CAPTURE(shown);
+    CAPTURE(why);
     REQUIRE(WriteFileAtomically(path, text).ok());
     CHECK(std::string(ReadSeedFile(path).status().message()) == Golden(why, {{"path", path}}));
   }

@@ -80,7 +80,7 @@ TEST_CASE("no sentence is left that nobody says") {
     }
   }
   for (const Sentence& sentence : Sentences()) {
-    CHECK_MESSAGE(sources.find(Concat("\"", sentence.what, "\"")) != std::string::npos, std::string(sentence.what));
+    CHECK_MESSAGE(sources.contains(Concat("\"", sentence.what, "\"")), std::string(sentence.what));
   }
 }
 

@@ -31,7 +31,7 @@ CommandWords SplitCommand(std::string_view text) {
       quote = c;
     } else if (quote == 0 && absl::ascii_isspace(static_cast<unsigned char>(c))) {
       in_word = false;
-    } else if (quote == 0 && kOperators.find(c) != std::string_view::npos) {
+    } else if (quote == 0 && kOperators.contains(c)) {
       // In 2>&1 the number belongs to the operator.
       const bool has_number =
           c == '>' && in_word && !word().empty() && word().find_first_not_of("0123456789") == std::string::npos;

@@ -20,7 +20,6 @@ struct ComposeVariable {
   Source source = Source::kUnset;
   std::string file = {};  // absolute path, for kDotEnv and kEnvFile
 
-  // NOLINTNEXTLINE(modernize-use-nullptr): clang-tidy 14 flags the 0 in the generated comparison
   auto operator<=>(const ComposeVariable& other) const = default;
 };
 

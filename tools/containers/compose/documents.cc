@@ -91,7 +91,7 @@ void ResolveEnvironments(const Variables& variables, Yaml* document) {
     Yaml* environment = service.value.Find("environment");
     if (environment == nullptr) continue;
     for (Yaml& item : environment->items) {
-      if (!item.is_text() || item.text.find('=') != std::string::npos) continue;
+      if (!item.is_text() || item.text.contains('=')) continue;
       if (const std::optional<std::string> value = variables.Find(item.text)) item.text += Concat("=", *value);
     }
   }

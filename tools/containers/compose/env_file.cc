@@ -65,8 +65,7 @@ class EnvFile {
 
   absl::Status Statement() {
     constexpr std::string_view kExport = "export";
-    if (text_.starts_with(kExport) && text_.size() > kExport.size() &&
-        kSpace.find(text_[kExport.size()]) != std::string_view::npos) {
+    if (text_.starts_with(kExport) && text_.size() > kExport.size() && kSpace.contains(text_[kExport.size()])) {
       Advance(kExport.size());
       Skip(kSpace);
     }
@@ -74,8 +73,7 @@ class EnvFile {
     const bool has_value = size < text_.size() && text_[size] != '\n';
     const std::string name(absl::StripTrailingAsciiWhitespace(ToAbsl(text_.substr(0, size))));
     for (const char c : name) {
-      const bool fits = absl::ascii_isalnum(static_cast<unsigned char>(c)) ||
-                        std::string_view("_.-[]").find(c) != std::string_view::npos;
+      const bool fits = absl::ascii_isalnum(static_cast<unsigned char>(c)) || std::string_view("_.-[]").contains(c);
       if (!fits && static_cast<unsigned char>(c) < 0x80) {
         return Wrong(line_,
                      Concat("\"", EscapeForTerminal(name), "\" is not a valid variable name; write NAME=value."));
@@ -123,7 +121,7 @@ class EnvFile {
         value += next;
       } else if (quote == '"' && next == '$') {
         value += "$$";
-      } else if (quote == '"' && std::string_view("abfnrtv\\").find(next) != std::string_view::npos) {
+      } else if (quote == '"' && std::string_view("abfnrtv\\").contains(next)) {
         value += Unescaped(next);
       } else if (const std::optional<char32_t> code = quote == '"' ? OctalEscape(text_.substr(i)) : std::nullopt) {
         AppendUtf8(*code, &value);

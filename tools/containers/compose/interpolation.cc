@@ -127,7 +127,7 @@ absl::StatusOr<std::string> Interpolate(std::string_view text, const Variables& 
 
 void InterpolateAll(const Variables& variables, Yaml* document, std::vector<std::string>* unset, Remarks* remarks) {
   if (!remarks->ok()) return;
-  if (document->is_text() && document->text.find('$') != std::string::npos) {
+  if (document->is_text() && document->text.contains('$')) {
     absl::StatusOr<std::string> text = Interpolate(document->text, variables, unset);
     if (!text.ok()) {
       remarks->Refuse(document->place, Concat(text.status().message(), "."));

@@ -25,7 +25,7 @@ std::vector<Subnet> ReadSubnets(const Yaml& network, Remarks* remarks) {
   std::vector<Subnet> subnets;
   for (const Yaml& item : config->items) {
     const Yaml* text = item.Find("subnet");
-    if (text == nullptr || text->text.find(':') != std::string::npos) continue;  // IPv6
+    if (text == nullptr || text->text.contains(':')) continue;  // IPv6
     std::optional<Subnet> subnet = ParseSubnet(text->text);
     if (!subnet) {
       remarks->Refuse(text->place,

@@ -203,9 +203,8 @@ void NameAddresses(const ComposeFile& file, std::vector<ContainerNode>* nodes, R
 
 bool IsHostName(const std::string& text) {
   constexpr std::string_view kMarks = "-._";
-  return std::all_of(text.begin(), text.end(), [&](char c) {
-    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || kMarks.find(c) != std::string_view::npos;
-  });
+  return std::all_of(text.begin(), text.end(),
+                     [&](char c) { return absl::ascii_isalnum(static_cast<unsigned char>(c)) || kMarks.contains(c); });
 }
 
 Texts NodesOf(const Service& service) {

@@ -235,7 +235,7 @@ void RefuseStrayCharacters(const Place& file, const std::string& text, int line,
     const Place place = {file.file, number, 1};
     if (begin != std::string::npos && each.find('\t') < begin) {
       remarks->Refuse(place, "this line is indented with a tab; YAML allows only spaces.");
-    } else if (each.find("\u00a0") != std::string::npos) {
+    } else if (each.contains("\u00a0")) {
       remarks->Refuse(
           place, "this line contains a no-break space, probably from a web page; replace it with an ordinary space.");
     } else if (each.starts_with("```")) {

@@ -23,7 +23,7 @@ constexpr Duration kTimeToReact = Seconds(2);
 bool IsWarning(const std::string& line) {
   const std::string lower = absl::AsciiStrToLower(line);
   return std::ranges::any_of(std::array{"error", "fail", "warn"},
-                             [&](const char* word) { return lower.find(word) != std::string::npos; });
+                             [&](const char* word) { return lower.contains(word); });
 }
 
 bool IsContinuation(const LogLine& line) { return line.text.starts_with(' ') || line.text.starts_with('\t'); }

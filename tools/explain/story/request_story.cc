@@ -120,7 +120,7 @@ std::vector<uint32_t> LinesOfRequests(const Story& story, const Evidence& eviden
         if (is_at_client || is_at_server) rank = std::max(rank, call.has_failed() ? 3 : 1);
       }
     }
-    const bool is_in_head = story.printed.find(line.text) != std::string::npos;
+    const bool is_in_head = story.printed.contains(line.text);
     if (rank > 0 && !is_in_head && !evidence.RepeatsMessage(line) && seen.insert(line.text).second)
       ranked.emplace_back(-rank, i);
   }

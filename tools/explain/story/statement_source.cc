@@ -66,7 +66,7 @@ std::map<std::string, std::string> FindStatementsInScripts(const std::string& di
       const std::string wanted = SqueezedScript(statement, &unused);
       for (size_t at = 0; !wanted.empty() && (at = text.find(wanted, at)) != std::string::npos; ++at) {
         // A longer statement may begin with the same words.
-        if (std::string_view("\"';`").find(text[at + wanted.size()]) != std::string_view::npos)
+        if (std::string_view("\"';`").contains(text[at + wanted.size()]))
           places[statement].insert(Concat(path.filename().native(), ":", lines[at]));
       }
     }

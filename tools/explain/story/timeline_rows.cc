@@ -33,7 +33,7 @@ std::string SenderOf(const ReportEvent& event) {
 std::string ShortenedAround(const std::string& text, std::string_view value, size_t columns) {
   std::string start = Shortened(text, columns);
   const size_t at = text.find(value);
-  if (at == std::string::npos || start.find(value) != std::string::npos) return start;
+  if (at == std::string::npos || start.contains(value)) return start;
   const size_t word = std::min(text.find(' ', at - std::min(at, columns / 8)), at);
   return Concat(Shortened(text, columns / 2), Shortened(text.substr(word), columns / 2));
 }

@@ -21,8 +21,7 @@ namespace {
 
 bool MentionsAny(std::string_view text, std::initializer_list<std::string_view> phrases) {
   const std::string lower = absl::AsciiStrToLower(ToAbsl(text));
-  return std::any_of(phrases.begin(), phrases.end(),
-                     [&](std::string_view phrase) { return lower.find(phrase) != std::string::npos; });
+  return std::any_of(phrases.begin(), phrases.end(), [&](std::string_view phrase) { return lower.contains(phrase); });
 }
 
 // Returns candidate names: first the quoted strings, which may contain spaces, then all words from last to first.
@@ -93,7 +92,7 @@ std::string MissedProgram(const Program& program, std::string_view error) {
   const auto own = std::ranges::find(program.env, "PATH", [](const auto& variable) { return variable.first; });
   if (callers == nullptr || own == program.env.end() || !MentionsAny(error, {"no such file", "not found"})) return "";
   for (const std::string& name : NamesInLine(error)) {
-    if (name.find('/') != std::string::npos || ResolveProgram(name, own->second, "/").ok()) continue;
+    if (name.contains('/') || ResolveProgram(name, own->second, "/").ok()) continue;
     if (!ResolveProgram(name, callers, "/").ok()) continue;
     return Concat(ShellWord(name), " is on your PATH, but nodes have their own. Use --env PATH to pass yours.");
   }

@@ -1,7 +1,8 @@
 # gyre as it is packaged for Debian, with the languages that most nodes are written in. README.md says how to use it.
 ARG BASE=debian:13-slim
+ARG BUILDER=gcc:16-trixie
 
-FROM $BASE AS build
+FROM $BUILDER AS build
 COPY . /source
 RUN apt-get update && mkdir -p /usr/share/man/man1 && /source/tools/release/package --deb /packages
 

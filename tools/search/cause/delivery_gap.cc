@@ -13,7 +13,7 @@ namespace {
 // string.
 bool Contains(const Json& json, const Json& element, const std::string& text) {
   if (json == element) return true;
-  if (json.is_string()) return json.AsString().find(text) != std::string::npos;
+  if (json.is_string()) return json.AsString().contains(text);
   if (json.is_array()) {
     const Json::Array& parts = json.AsArray();
     return std::any_of(parts.begin(), parts.end(), [&](const Json& part) { return Contains(part, element, text); });
@@ -22,7 +22,7 @@ bool Contains(const Json& json, const Json& element, const std::string& text) {
   const Json::Object& members = json.AsObject();
   return std::any_of(members.begin(), members.end(), [&](const auto& member) {
     if (member.first == "msg_id" || member.first == "in_reply_to") return false;
-    return member.first.find(text) != std::string::npos || Contains(member.second, element, text);
+    return member.first.contains(text) || Contains(member.second, element, text);
   });
 }
 

@@ -64,7 +64,7 @@ LineReport WithHostPaths(LineReport report, const RunConfig& config) {
 std::string ToLcov(const LineReport& report) {
   std::string text;
   for (const auto& [path, lines] : report.files) {
-    if (path.find('\n') != std::string::npos) continue;  // the format has no escapes
+    if (path.contains('\n')) continue;  // the format has no escapes
     text += Concat("TN:\nSF:", path, "\n");
     int64_t reached = 0;
     for (const auto& [number, is_reached] : lines) {

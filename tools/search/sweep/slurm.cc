@@ -71,7 +71,7 @@ absl::StatusOr<bool> IsSlurmArrayQueued(const std::string& id) {
     return std::any_of(lines.begin(), lines.end(), [&](const std::string& line) { return line.starts_with(id); });
   }
   // Slurm forgets a job MinJobAge after its end.
-  if (queue.out.find("Invalid job id specified") != std::string::npos) return false;
+  if (queue.out.contains("Invalid job id specified")) return false;
   return absl::UnavailableError(EscapeForTerminal(JoinedLines(queue.out)));
 }
 

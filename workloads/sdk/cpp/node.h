@@ -1,5 +1,5 @@
 // A node's side of the protocol: messages in and out, requests to others, timers. Copy it beside your program.
-// It needs nlohmann-json (Debian: nlohmann-json3-dev) and C++20, and -pthread.
+// It needs nlohmann-json (Debian: nlohmann-json3-dev) and C++23, and -pthread.
 //
 //   Node node;
 //   node.On("echo", [](const json& request) -> json {

@@ -118,7 +118,18 @@ void Harness::SendNext(Instant now) {
   }
 }
 
+// The round keeps its deadline, so a service that always exits does not start forever.
+void Harness::RepeatRound(uint32_t node, Instant now) {
+  if (sets_up_ && !IsLate(node)) SendInit(node, false, now);
+  for (Request& request : requests_) {
+    if (request.node == node) request = sets_up_ ? Request{.node = node} : SendInit(node, false, now);
+  }
+  SendNext(now);
+}
+
 void Harness::Revive(uint32_t node, bool joins, Instant now) {
+  const auto is_open = [&](const Request& request) { return request.node == node && Awaited(request); };
+  if (std::ranges::any_of(requests_, is_open)) return RepeatRound(node, now);
   std::erase_if(revivals_, [&](const Revival& revival) { return revival.node == node; });
   revivals_.push_back({node, servers_->faults(node), now + config_->init_timeout, {SendInit(node, joins, now)}});
   ArmRevivals(now);
@@ -299,7 +310,8 @@ void Harness::OnMessage(uint32_t slot, Instant now) {
 }
 
 bool Harness::Awaited(const Request& request) const {
-  return !request.answered && !timed_out_ && servers_->death(request.node).empty();
+  const bool can_answer = servers_->death(request.node).empty() || servers_->HasExcusedRestart(request.node);
+  return !request.answered && !timed_out_ && can_answer;
 }
 
 Harness::State Harness::state() const {

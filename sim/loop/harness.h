@@ -97,6 +97,7 @@ class Harness {
   void SendNext(Instant now);
   // Whether the setup sends its init, after others.
   bool IsLate(uint32_t node) const;
+  void RepeatRound(uint32_t node, Instant now);  // for a node that has restarted before it was ready
   bool Awaited(const Request& request) const;
   void OnNews(NodeId src, const Json& body, Instant now);
   // A reply that answers no request of the node: notes it with the one that it was probably meant for.

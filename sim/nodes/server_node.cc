@@ -17,7 +17,9 @@ class ServerNode : public Node {
       : program_(std::move(program)), waits_(waits), start_crash_(std::move(start_crash)) {}
 
   absl::Status Start(LocalInstant now, uint32_t incarnation, Files files) override {
-    is_restarted_ = incarnation > 0;
+    is_restarted_ = incarnation > 0 && !has_unfinished_start_;
+    has_unfinished_start_ = !is_restarted_;
+    listen_ = Json();
     absl::Status status = program_->Start(now, incarnation + hidden_starts_, files);
     if (status.ok() && start_crash_.changes > 0) machine()->CrashAt(start_crash_);
     return status;
@@ -48,6 +50,7 @@ class ServerNode : public Node {
       }
     }
     if (!listen_.is_null() && (is_restarted_ || program_->progress().listens || now >= deadline_)) {
+      has_unfinished_start_ = false;
       if (std::exchange(start_crash_, {}).changes > 0) machine()->CrashAt({});
       result.lines.push_back(Response(std::exchange(listen_, Json()), Json::ObjectOf({{"type", "listen_ok"}})));
     }
@@ -106,6 +109,7 @@ class ServerNode : public Node {
   LocalInstant deadline_ = LocalInstant::Max();
   Json listen_;  // the request, until it is answered
   bool is_restarted_ = false;
+  bool has_unfinished_start_ = false;  // it has not been ready yet, so a restart is a first start again
 };
 
 }  // namespace

@@ -8,6 +8,8 @@
 //
 //   cache.c:12:9: runtime error: signed integer overflow: 2147483647 + 1 cannot be represented in type 'int'
 //
+// Its minimal runtime prints "ubsan: add-overflow by 0x555555555228".
+//
 // The option print_summary=0 omits the summary. Such a report ends with ThreadSanitizer's closing line, with the next
 // heading, or with its thread.
 #include "sim/test_output/sanitizer_report.h"
@@ -27,13 +29,13 @@
 namespace gyre {
 namespace {
 
-using test_output::Contains;
 using test_output::ContainsAny;
 using test_output::TextAfter;
 using test_output::TextBefore;
 
 constexpr std::string_view kSummary = "SUMMARY: ";
 constexpr std::string_view kRuntimeError = ": runtime error: ";
+constexpr std::string_view kMinimalPrefix = "ubsan: ";
 constexpr std::string_view kToolSuffix = "Sanitizer: ";
 constexpr std::string_view kGoHeading = "WARNING: DATA RACE";
 constexpr std::string_view kClosingLine = "==================";
@@ -62,9 +64,9 @@ std::optional<SourcePlace> ParseOwnFrame(std::string_view line) {
   if (!line.starts_with('#')) return std::nullopt;
   line = TextAfter(line, " ");
   if (line.starts_with("0x")) line = TextAfter(line, " in ");
-  while (line.ends_with(')') && Contains(line, " (")) line = line.substr(0, line.rfind(" ("));
+  while (line.ends_with(')') && line.contains(" (")) line = line.substr(0, line.rfind(" ("));
   // A path may have spaces, and so may the parameters of a function.
-  const size_t space = Contains(line, " /") ? line.find(" /") : line.rfind(' ');
+  const size_t space = line.contains(" /") ? line.find(" /") : line.rfind(' ');
   if (space == std::string_view::npos) return std::nullopt;
   std::optional<SourcePlace> place = ParseSourcePlace(line.substr(space + 1));
   if (!place.has_value() || Project().IsDependency(place->file)) return std::nullopt;
@@ -89,12 +91,12 @@ std::vector<SourcePlace> PlacesOfStacks(test_output::Lines lines) {
 
 bool IsHeading(std::string_view line) {
   return line == kGoHeading ||
-         (Contains(line, kToolSuffix) && ContainsAny(TextBefore(line, kToolSuffix), {"ERROR: ", "WARNING: "}));
+         (line.contains(kToolSuffix) && ContainsAny(TextBefore(line, kToolSuffix), {"ERROR: ", "WARNING: "}));
 }
 
 // Go's runtime, which shares a file with its race detector, prints "panic: runtime error: ".
 bool IsRuntimeError(std::string_view line) {
-  if (!Contains(line, kRuntimeError)) return false;
+  if (!line.contains(kRuntimeError)) return false;
   const std::string_view where = TextBefore(line, kRuntimeError);
   return ParseSourcePlace(where).has_value() || where == "<unknown>" || where.ends_with(')');
 }
@@ -144,7 +146,7 @@ void SanitizerStream::Add(std::string_view bytes, std::vector<std::string>* repo
 }
 
 void SanitizerStream::AddLine(std::string_view line, std::vector<std::string>* reports) {
-  if (IsRuntimeError(line)) {
+  if (IsRuntimeError(line) || IsMinimalReport(line)) {
     reports->emplace_back(line);
   } else if (IsHeading(line)) {
     End(reports);
@@ -159,7 +161,7 @@ void SanitizerStream::End(std::vector<std::string>* reports) {
   line_.clear();
   std::string report = std::exchange(report_, "");
   // A runtime also warns about its own setup, such as the memory layout. Such a warning has no stack trace.
-  const bool is_error = Contains(TextBefore(report, "\n"), "ERROR: ");
+  const bool is_error = TextBefore(report, "\n").contains("ERROR: ");
   if (is_error || IsGoRaceReport(report) || ContainsAny(report, {" #0 ", kSummary})) {
     reports->push_back(std::move(report));
   }
@@ -167,7 +169,13 @@ void SanitizerStream::End(std::vector<std::string>* reports) {
 
 bool IsGoRaceReport(std::string_view text) { return text.starts_with(kGoHeading); }
 
+bool IsMinimalReport(std::string_view text) { return text.starts_with(kMinimalPrefix); }
+
 SanitizerReport ReadSanitizerReport(std::string_view text) {
+  if (IsMinimalReport(text)) {
+    const std::string_view defect = TextBefore(TextAfter(text, kMinimalPrefix), " by 0x");
+    return {"UndefinedBehaviorSanitizer", std::string(defect), "", "", std::string(text)};
+  }
   if (IsGoRaceReport(text)) return ReadGoRace(text);
   return IsRuntimeError(TextBefore(text, "\n")) ? ReadRuntimeError(text) : ReadWithStacks(text);
 }

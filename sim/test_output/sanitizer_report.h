@@ -34,5 +34,6 @@ struct SanitizerReport {
 // For both, `text` is a report of a SanitizerStream.
 SanitizerReport ReadSanitizerReport(std::string_view text);
 bool IsGoRaceReport(std::string_view text);
+bool IsMinimalReport(std::string_view text);  // of -fsanitize-minimal-runtime
 
 }  // namespace gyre

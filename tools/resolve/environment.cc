@@ -93,6 +93,7 @@ absl::StatusOr<Environment> CommandEnvironment(const std::vector<std::string>& g
   const Project project = Project::Around(directory);
   for (auto& [name, value] : variables) value = project.WithRealPaths(value);
   variables["PWD"] = directory;
+  variables[kAssertionsVariable] = kAssertionsFile;
   // Otherwise `go test` would print a cached result and run nothing. Other Go commands ignore the flag.
   std::string& go_flags = variables["GOFLAGS"];
   go_flags.insert(0, go_flags.empty() ? "-count=1" : "-count=1 ");

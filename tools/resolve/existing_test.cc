@@ -52,7 +52,6 @@ absl::StatusOr<UserCommand> PlaceOfClients(const std::string& store) {
 
 absl::StatusOr<Program> ProgramOfClient(const NodeCommand& command, std::vector<std::string> variables,
                                         const std::string& directory, OtherWords* words, std::string_view option) {
-  variables.insert(variables.begin(), Concat(kAssertionsVariable, "=", kAssertionsFile));
   variables.insert(variables.end(), command.variables.begin(), command.variables.end());
   absl::StatusOr<Environment> env = CommandEnvironment(variables, directory);
   if (!env.ok()) return env.status();

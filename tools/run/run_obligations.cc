@@ -41,6 +41,9 @@ void AddLiveness(const RunConfig& config, const RunResult& result, Obligations* 
   const bool has_probes = must_recover && StartOfRecovery(simulation.history) < simulation.history.size();
   const bool is_unprobed = must_recover && !*simulation.has_checked_recovery;
   const bool has_outage = std::ranges::count(simulation.findings, std::string(kNoRecovery), &RunFinding::kind) > 0;
+  // A rejected reply replaces the finding of the outage that follows from it.
+  const bool has_bad_reply = std::ranges::any_of(
+      simulation.findings, [](const RunFinding& each) { return IsMalformedReply(each) && each.invalidates; });
   const char* const ending = has_probes && !has_outage ? ", and no kind of operation has stopped working." : ".";
   Obligation operations = OfChecker(
       "operations", stats, Concat(stats.IntField("ok-count"), " of ", stats.IntField("count"), " succeeded", ending));
@@ -49,7 +52,8 @@ void AddLiveness(const RunConfig& config, const RunResult& result, Obligations* 
   if (!must_recover) return;
   const char* const evidence = has_probes ? "Each node that clients ask answered at the end."
                                           : "No server was stuck in a request or failed its health check at the end.";
-  list->push_back(is_unprobed || has_outage ? Obligation{"nodes"} : Obligation{"nodes", kMet, evidence});
+  list->push_back(is_unprobed || has_outage || has_bad_reply ? Obligation{"nodes"}
+                                                             : Obligation{"nodes", kMet, evidence});
 }
 
 void AddFinding(const RunFinding& finding, Obligations* list) {

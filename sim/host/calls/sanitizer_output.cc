@@ -6,6 +6,7 @@
 // neither the schedule nor the call digest.
 //
 // A statically linked C library is in the same file as the runtime, so all writes of such a program are searched.
+// UBSan's minimal runtime does use the C library. It writes each report to file descriptor 2, in one call.
 #include "sim/host/calls/sanitizer_output.h"
 
 #include <sys/syscall.h>
@@ -47,9 +48,11 @@ void WatchSanitizer(Call& call) {
   constexpr uint64_t kMaxBytes = 64 << 10;
   if (call.thread.process->sanitizer_code.empty()) return;
   StopAtOutput(call);
-  if (!IsWriteOfSanitizer(call)) return;
+  const bool is_of_runtime = IsWriteOfSanitizer(call);
+  if (!is_of_runtime && (call.nr != SYS_write || call.args[0] != 2)) return;
   std::string bytes(std::min(call.args[2], kMaxBytes), '\0');
   if (!ReadMemory(call.pid(), call.args[1], bytes.data(), bytes.size())) return;
+  if (!is_of_runtime && !IsMinimalReport(bytes)) return;
   // In the middle of a report, the runtime sends requests to its symbolizer through another file descriptor.
   const std::pair key(call.thread.ordinal, static_cast<int>(call.args[0]));
   call.node.sanitizer_streams[key].Add(bytes, &call.node.sanitizer_reports);

@@ -2,7 +2,7 @@
 //
 // Format of a cache file, named trap-sites-<version>-<XXH3 of the file that it is about>: text,
 //
-//   cache = "gyre-trap-sites 3" NL [ "sanitizer" NL ] { site NL } "end" SP count NL
+//   cache = "gyre-trap-sites 4" NL [ "sanitizer" NL ] { site NL } "end" SP count NL
 //   site  = offset SP kind SP length SP reg SP width SP opcode-at      (decimal; offset in the file)
 //
 // Raise the version whenever FindTrapSites may find something else. A file that does not read whole is as good as
@@ -35,7 +35,7 @@
 namespace gyre {
 namespace {
 
-constexpr char kVersionLine[] = "gyre-trap-sites 3";
+constexpr char kVersionLine[] = "gyre-trap-sites 4";
 constexpr char kSanitizerLine[] = "sanitizer";
 
 using Sites = std::vector<TrapSite>;
@@ -108,11 +108,13 @@ absl::StatusOr<Sites> Search(absl::Span<const uint8_t> bytes) {
   return sites;
 }
 
-// A stripped file may have no symbol of the runtime. But every runtime has the help text of the option log_path. The
-// text is joined here, so that gyre's own file does not contain it.
+// A stripped file may have no symbol of the runtime. But a full runtime has the help text of the option log_path, and
+// the minimal one its last message. Each text is joined here, so that gyre's own file does not contain it.
 bool ContainsSanitizer(absl::Span<const uint8_t> bytes) {
-  const std::string help = absl::StrCat("Write logs to ", "\"log_path.pid\"");
-  return memmem(bytes.data(), bytes.size(), help.data(), help.size()) != nullptr;
+  const auto has = [&](const std::string& text) {
+    return memmem(bytes.data(), bytes.size(), text.data(), text.size()) != nullptr;
+  };
+  return has(absl::StrCat("Write logs to ", "\"log_path.pid\"")) || has(absl::StrCat("ubsan: too ", "many errors"));
 }
 
 absl::StatusOr<SearchedFile> SearchOnce(absl::Span<const uint8_t> bytes) {

@@ -570,6 +570,7 @@ bool RunUntilQuiescent(NodeState& node, Watchdog& watchdog, const StartDelays& s
     node.out.Drain();
     node.err.Drain();
   }
+  if (is_quiescent || node.out.has_line() || !node.err.bytes().empty()) node.last_progress.wall_time = 0;
   return cut_off;
 }
 

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 
+#include "sim/host/clock/step_clock.h"
 #include "sim/host/compute/watchdog.h"
 #include "sim/host/tracee/node_state.h"
 
@@ -31,13 +32,18 @@ class StepLimits {
   // wait is long: threads make an endless series of short system calls, or are found ready repeatedly but never run.
   bool IsGivenUp(const Thread& thread);
 
-  void RestartWallLimit() { patience_ = Patience(node_.config->step_wall_limit.ns()); }
+  // Forgives the wall time so far.
+  void RestartWallLimit();
 
  private:
+  // Whether the node has done little but compute, for several times the wall limit and in any number of steps.
+  bool IsStalled();
+
   NodeState& node_;
   Watchdog& watchdog_;
   Patience patience_;
-  const int64_t start_;  // virtual time, in nanoseconds
+  int64_t counted_until_ = StepClockNow();  // the wall time before this is in node_.last_progress
+  const int64_t start_;                     // virtual time, in nanoseconds
 };
 
 }  // namespace gyre

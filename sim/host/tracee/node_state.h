@@ -445,6 +445,11 @@ struct NodeReports {
   uint64_t stops = 0;
   uint64_t turns = 0;            // that its threads have had
   uint64_t vain_turns = 0;       // of them, those that only went round an endless loop once more
+  struct {
+    uint64_t digested_calls = 0;
+    int64_t since = 0;      // virtual time, ns
+    int64_t wall_time = 0;  // of the steps since then, ns
+  } last_progress;          // see StepLimits::IsStalled
   Json leak;                     // the first one's facts, or null
   std::vector<NodeFinding> findings;
   ReportedFindings reported;

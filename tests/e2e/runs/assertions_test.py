@@ -43,6 +43,11 @@ class Assertions(runs.RunsTestCase):
         Message("doublecheck-second-run-other-2").assert_in(done.out)
         self.assertIn('"fewer than four requests"', self.read("store/latest/node-files/n2/tmp/own.jsonl"))
 
+    def test_a_command_has_the_file_of_the_sdks(self):
+        line = json.dumps({"antithesis_assert": {"assert_type": "always", "condition": False, "message": "it stays"}})
+        done = self.gyre("run", "--seed", 1, "--", "sh", "-c", f"echo '{line}' >> $ANTITHESIS_SDK_LOCAL_OUTPUT", status=1)
+        self.assertIn('"it stays"', done.out)
+
     def test_sweep(self):
         done = self.gyre("sweep", *ECHO, "--fixed", "--seeds", "1-3", "--db", "all.db", "--", "python", status=1)
         Message("assertion-fewer-four-requests").assert_in(done.out)

@@ -51,7 +51,7 @@ class Languages(LivenessCase):
 
     @runs.long
     def test_cpp(self):
-        self.check("node.cc", "./node", ("deadlock", "loop"), ("c++", "-std=c++17", "-g", "-pthread", "-o", "node", f"{STOPS}/node.cc"))
+        self.check("node.cc", "./node", ("deadlock", "loop"), ("c++", "-std=c++23", "-g", "-pthread", "-o", "node", f"{STOPS}/node.cc"))
 
     @runs.languages
     def test_go(self):
@@ -160,6 +160,12 @@ class Obligations(LivenessCase):
 
 
 class Budget(LivenessCase):
+    @runs.long
+    def test_a_computation_that_reads_the_clock_is_stuck(self):
+        result = self.gyre("test", "-w", "echo", "--bin", f"{STOPS}/busy.py", "--node-count", 1, "--step-wall-limit", 0.5, "--seed", 1,
+                           "--json", "--", "computes", "node", status=2).json()
+        self.assertEqual(result["reason"], "stuck")
+
     @runs.slow
     def test_a_busy_loop_ends_at_the_same_point_each_time_and_names_its_line(self):
         node = ("test", "-w", "echo", "--bin", f"{STOPS}/busy.py", "--node-count", 1, "--time-limit", 3600, "--seed", 1, "--json",

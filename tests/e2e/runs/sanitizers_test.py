@@ -54,7 +54,11 @@ class Sanitizers(runs.RunsTestCase):
 
     @runs.long
     def test_clang(self):
-        self.check_commands("clang")
+        self.check_commands("clang-22")
+        subprocess.run(["clang-22", "-fsanitize=undefined", "-fsanitize-minimal-runtime", SOURCE, "-o", self.path("minimal")], check=True)
+        self.gyre("run", "--seed", 1, "--", "./minimal", "none", status=0)
+        done = self.gyre("run", "--seed", 1, "--", "sh", "-c", "./minimal overflow 2>/dev/null; true", status=1)
+        self.assertIn("add-overflow", done.out)
 
     @runs.long
     def test_a_server_is_swept_shrunk_and_fixed(self):

@@ -117,6 +117,13 @@ class Services(runs.RunsTestCase):
         for value, text in ("worker", "needs a service and a status"), ("db=3", "nothing restarts db"), ("dv=3", "no node 'dv'"):
             self.assertIn(text, self.run_stack(*allowed, value, status=254).err)
 
+    def test_an_expected_exit_before_the_service_is_ready(self):
+        for stays, status, reason in ("test -e once", 0, "completed"), ("false", 1, "setup-failed"):
+            self.write("app", f"#!/bin/sh\ncd; {stays} || {{ touch once; exit 3; }}\nexec busybox httpd -f -p 8000\n", 0o755)
+            done = self.gyre("test", "--serve", "./app", "--supervise", "n0", "--expected-exit", "n0=3", "--json",
+                             "--client", "busybox wget -qO- http://n0:8000/once", "--seed", 1, status=status)
+            self.assertEqual(done.json()["reason"], reason)
+
     def test_cuts_interrupt_each_new_connection_later(self):
         self.run_stack(fault={"at": "0s", "f": "start-resets", "nodes": ["worker"], "cuts": [1, 3, 5]})
         self.assertEqual(re.findall(r"lost after (\d+)", self.log("worker"))[1:], ["0", "1", "2"])

@@ -17,6 +17,8 @@ def spin() -> None:
         select.select([silent], [], [], 0)  # the polls line
     while HOW == "clock" and time.time() > 0:  # the clock line
         pass
+    while HOW == "computes" and time.time() > 0:
+        sum(range(10_000))
     while HOW == "reads":  # the reads line
         try:  # the reads line
             os.read(silent, 1)  # the reads line

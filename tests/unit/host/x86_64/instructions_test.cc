@@ -236,7 +236,7 @@ TEST_CASE("this program's own instructions, and the cache") {
   REQUIRE(part.ok());
   CHECK(part->back().offset == 10);
   CHECK(std::string(directory).size() > 0);
-  CHECK(system(absl::StrCat("test $(head -qn1 ", directory, "/gyre/trap-sites-* | grep -c 'gyre-trap-sites 3') = 1")
+  CHECK(system(absl::StrCat("test $(head -qn1 ", directory, "/gyre/trap-sites-* | grep -c 'gyre-trap-sites 4') = 1")
                    .c_str()) == 0);
   // A copy has the same content: its sites come from the disk.
   const std::string copy = absl::StrCat(directory, "/copy");

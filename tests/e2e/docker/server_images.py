@@ -45,7 +45,9 @@ def programs(*paths):
     files = {}
     for path in {*paths, *re.findall(r"(/\S+) \(0x", listing)}:
         with open(path, "rb") as file:
-            files[path] = file.read()
+            # The image has no ld.so.cache, so the loader searches only its own directories.
+            is_found = path in paths or path.startswith(("/lib", "/usr/lib"))
+            files[path if is_found else "/usr/lib/" + path.rpartition("/")[2]] = file.read()
     return Layer(files)
 
 

@@ -39,7 +39,8 @@ OUTPUTS = ("store", "build", "test results", "seeds", "seeds.db*", "*.pack", "ju
 
 
 def run_tool(cwd: Path, *command: str) -> None:
-    env = {"PATH": os.environ["PATH"], "GIT_CONFIG_NOSYSTEM": "1"}
+    # The system's compiler comes first, because the checkout may cover a place such as /opt that has another.
+    env = {"PATH": "/usr/bin:" + os.environ["PATH"], "GIT_CONFIG_NOSYSTEM": "1"}
     done = subprocess.run(command, cwd=cwd, env=env, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise RuntimeError(f"{' '.join(command)} failed: {done.stderr}")

@@ -34,6 +34,8 @@ def main(gyre: str, pack: str, *arguments: str) -> None:
     libraries = re.findall(r"(/\S+) \(0x", subprocess.run(["ldd", gyre], capture_output=True, text=True, check=False).stdout)
     become(0)
     files = {"/gyre": gyre, f"{HOME}/{Path(pack).name}": pack, **{path: path for path in [*libraries, "/dev", "/proc", "/sys"]}}
+    # Without ld.so.cache, the loader searches only its own directories.
+    files |= {f"/usr/lib/{Path(path).name}": path for path in libraries if not path.startswith(("/lib", "/usr/lib"))}
     # The new root covers a directory that may hold these files.
     sources = {path: f"/proc/self/fd/{os.open(source, os.O_PATH)}" for path, source in files.items()}
     call("mount", "root", "/tmp", "tmpfs", 0, None)

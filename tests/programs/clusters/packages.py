@@ -49,7 +49,10 @@ def debian(*wanted: str, without: Iterable[str] = ()) -> Layer:
     listing = subprocess.run(["dpkg-query", "--listfiles", *dependencies(("base-files", "bash", "dash", "libc-bin", *wanted), tuple(without))],
                              capture_output=True, text=True, check=True).stdout
     files: dict[str, Union[File, bytes, str]] = {**LINKS}
-    for path in sorted(set(listing.splitlines())):
+    paths = set(listing.splitlines())
+    # ldconfig may have pointed a link at a newer library, which is in no package.
+    paths |= {os.path.realpath(path) for path in paths if re.search(r"\.so\.\d+$", path)}
+    for path in sorted(paths):
         if not path.startswith("/") or path in ("/.", *LINKS) or NOT_USED.search(path + "/"):
             continue
         top, _, rest = path[1:].partition("/")

@@ -3,6 +3,8 @@
 // therefore cannot observe when they are mapped.
 #include "sim/host/code/handler_planting.h"
 
+#include <sys/syscall.h>
+
 #include <algorithm>
 #include <string>
 #include <vector>

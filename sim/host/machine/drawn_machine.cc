@@ -1,5 +1,7 @@
 #include "sim/host/machine/drawn_machine.h"
 
+#include <sys/syscall.h>
+
 #include <algorithm>
 
 #include "sim/host/calls/socket.h"

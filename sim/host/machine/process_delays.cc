@@ -1,5 +1,7 @@
 #include "sim/host/machine/process_delays.h"
 
+#include <sys/syscall.h>
+
 #include <algorithm>
 #include <climits>
 #include <csignal>

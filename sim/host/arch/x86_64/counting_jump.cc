@@ -1,5 +1,7 @@
 #include "sim/host/arch/counting_jump.h"
 
+#include <sys/syscall.h>
+
 #include <cstring>
 #include <utility>
 

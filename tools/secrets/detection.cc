@@ -50,7 +50,8 @@ constexpr const char* kCredentialFiles[] = {"*/.aws/*",
 
 template <typename Words, typename Predicate>
 bool AnyOf(const Words& words, Predicate matches) {
-  return std::any_of(std::begin(words), std::end(words), matches);
+  // std::any_of asks for unrolling, and Clang warns that it cannot unroll this loop at -O1.
+  return std::count_if(std::begin(words), std::end(words), matches) > 0;
 }
 
 bool IsSecretWord(std::string_view word) {

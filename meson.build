@@ -65,7 +65,8 @@ yaml_cpp = dependency('yaml-cpp', include_type: 'system')
 cli11 = dependency('CLI11', include_type: 'system')
 # A header alone. Its package has no file for pkg-config, only one for CMake, which need not be installed.
 cpp.check_header('doctest/doctest.h', required: not meson.is_subproject())
-doctest = declare_dependency()
+# Clang 22 calls the __COUNTER__ in its macros an extension.
+doctest = declare_dependency(compile_args: cpp.get_id() == 'clang' ? '-Wno-c2y-extensions' : [])
 # Used as headers alone, which its file for pkg-config would turn off.
 cpp.check_header('toml++/toml.h', required: true)
 # Headers alone, with no file for pkg-config. The checked functions throw, which hot code cannot.

@@ -62,14 +62,11 @@ void SweepCoverage::Add(uint64_t seed, const Coverage& coverage, const Settings&
     known.assertion = seen;
     if (seen.met) Count(seed, &known.met);
   }
-  for (const CommandSeen& seen : coverage.commands) {
-    SeenCommand& known = commands_[seen.name];
-    known.ran = known.ran || seen.ran;
-    if (seen.succeeded) Count(seed, &known.succeeded);
-  }
-  for (const CommandSeen& seen : coverage.operations) {
-    Seen& succeeded = operations_[seen.name];
-    if (seen.succeeded) Count(seed, &succeeded);
+  for (const auto& [list, sums] : {std::pair(&coverage.commands, &commands_), {&coverage.operations, &operations_}}) {
+    for (const CommandSeen& seen : *list) {
+      Seen& succeeded = (*sums)[seen.name];
+      if (seen.succeeded) Count(seed, &succeeded);
+    }
   }
   exercise_.Add(seed, coverage);
   labels_.Add(coverage, drawn);
@@ -122,17 +119,10 @@ Obligations SweepCoverage::ObligationsOfSweep() const {
   }
   // A trial compares refusals too, and may never reach the state that an operation needs.
   std::map<std::string, Seen> operations = has_trials_ ? std::map<std::string, Seen>() : operations_;
+  operations.insert(commands_.begin(), commands_.end());
   for (const std::string& f : exercise_.UntestedOperations()) operations.try_emplace(f);
   for (const auto& [f, succeeded] : operations) add("success", f, succeeded, Concat("had a successful ", f));
   return list;
-}
-
-std::string SweepCoverage::UselessCommands() const {
-  std::vector<std::string> useless;
-  for (const auto& [name, known] : commands_) {
-    if (known.succeeded.seeds == 0) useless.push_back(EscapeForTerminal(name) + (known.ran ? "" : " (never ran)"));
-  }
-  return absl::StrJoin(useless, ", ");
 }
 
 std::string SweepCoverage::Table() const {
@@ -145,8 +135,8 @@ std::string SweepCoverage::Table() const {
     rows.emplace_back(
         known.met, Concat(IsLabel(known.assertion) ? "" : "assertion: ", EscapeForTerminal(NameOf(known.assertion))));
   }
-  for (const auto& [name, known] : commands_) {
-    rows.emplace_back(known.succeeded, Concat("command: ", EscapeForTerminal(name)));
+  for (const auto& [name, succeeded] : commands_) {
+    rows.emplace_back(succeeded, Concat("command: ", EscapeForTerminal(name)));
   }
   for (const auto& [f, succeeded] : operations_) {
     rows.emplace_back(succeeded, Concat("operation: ", EscapeForTerminal(f)));

@@ -41,10 +41,9 @@ class SweepCoverage {
   std::string Text() const;
   // The possible faults that no run had: "kill all, loss".
   std::string Unseen() const;
-  // The obligations that any one seed can meet: required labels, assertions, and a success of each operation.
+  // The obligations that any one seed can meet: required labels, assertions, and a success of each operation and of
+  // each test command.
   Obligations ObligationsOfSweep() const;
-  // Test commands that never succeeded: "client/first_fill.sh, client/finally_read.sh (never ran)".
-  std::string UselessCommands() const;
   // A line for each pair, fault, assertion and command, those that the fewest seeds had first.
   std::string Table() const;
 
@@ -64,12 +63,8 @@ class SweepCoverage {
     Seen met;
   };
   std::map<std::pair<std::string, std::string>, SeenAssertion> assertions_;  // by kind and message
-  struct SeenCommand {
-    bool ran = false;
-    Seen succeeded;
-  };
-  std::map<std::string, SeenCommand> commands_;  // by name
-  std::map<std::string, Seen> operations_;       // the seeds in which each succeeded
+  std::map<std::string, Seen> commands_;    // the seeds in which each succeeded
+  std::map<std::string, Seen> operations_;  // likewise
   std::optional<std::vector<std::string>> possible_;
   bool has_trials_ = false;
   SweepExercise exercise_;

@@ -195,9 +195,6 @@ std::string SweepReport::CoverageText() const {
     out += Concat("Warning: ", reply, "\n");
   }
   if (is_brief) return out + coverage_.exercise().ErrorLine();
-  if (const std::string useless = coverage_.UselessCommands(); !useless.empty()) {
-    out += Concat("commands that never succeeded: ", useless, "\n");
-  }
   out += coverage_.exercise().Text() + coverage_.labels().Text();
   if (!has_passed) return out;
   out += coverage_.exercise().PlanText();

@@ -111,6 +111,7 @@ TEST_CASE("commands that never succeeded") {
     report.Add(outcome);
   }
   CHECK(report.Summary() == Golden("@seeds-valid-commands-never"));
+  CHECK(report.status() == ExitStatus::kUnknown);
   CHECK(!CoverageFromJson(*ParseJson(R"({"types":[],"next":[],"faults":[],"commands":[["a",true]]})")).ok());
 }
 

@@ -5,6 +5,6 @@
 namespace gyre {
 
 // Every commit that changes what a seed does raises it by one: digests, times, drawing, the models of network and disk.
-inline constexpr int kRules = 88;
+inline constexpr int kRules = 89;
 
 }  // namespace gyre

@@ -295,7 +295,7 @@ void Servers::Step(uint32_t node, Instant now) {
     const uint32_t slot = server.inbox[i];
     transit_->Receive(slot, now);
     if (server.role == NodeRole::kServer) pairs_.Take(node, transit_->at(slot).type);
-    if (!traffic_.IsWatched(transit_->at(slot).src.value())) budget_.OnRequest();
+    if (!traffic_.IsWatched(transit_->at(slot).src.value())) budget_.OnRequest(node, transit_->at(slot).type);
     traffic_.OnArrival(transit_->at(slot).src.value(), node, transit_->at(slot).type);
     FormatLine(transit_->at(slot), transit_->roster(), lines_[i]);
     transit_->Release(slot);

@@ -21,6 +21,8 @@ constexpr Duration kTimePerAllowedEvent = kSpinTimePerEvent * 2;
 // For a request, a node may exchange several messages with every server, and do some work of its own.
 constexpr uint64_t kEventsPerRequestAndServer = 10;
 constexpr uint64_t kEventsPerRequest = 50;
+// An operation of a workload program keeps running after its timeout, and may send requests forever.
+constexpr uint64_t kRequestsPerOperation = 1000;
 
 constexpr double kEventsPerSettlement = 4096;
 
@@ -42,6 +44,17 @@ void WorkBudget::OnStep(uint32_t node, const StepWork& work) {
 void WorkBudget::OnSend(uint32_t node) {
   Charge(node, 1);
   ++accounts_[node].messages;
+}
+
+void WorkBudget::OnRequest(uint32_t node, std::string_view type) {
+  ++requests_;
+  if (type == "invoke") free_packets_[node] = kRequestsPerOperation;
+}
+
+void WorkBudget::OnPacketOfLoad(uint32_t node) {
+  if (free_packets_[node] == 0) return;
+  --free_packets_[node];
+  ++requests_;
 }
 
 bool WorkBudget::Settle(Instant now) {

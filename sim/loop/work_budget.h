@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/base/time.h"
@@ -22,12 +23,14 @@ class WorkBudget {
   };
 
   // `nodes` includes clients and services, and `servers` does not.
-  WorkBudget(size_t nodes, uint64_t servers) : servers_(servers), accounts_(nodes) {}
+  WorkBudget(size_t nodes, uint64_t servers) : servers_(servers), accounts_(nodes), free_packets_(nodes, UINT64_MAX) {}
 
   void OnStep(uint32_t node, const StepWork& work);
   void OnSend(uint32_t node);
-  // The load has sent a request.
-  void OnRequest() { ++requests_; }
+  // The load has sent a request of that type to the node.
+  void OnRequest(uint32_t node, std::string_view type);
+  // A node of the load has sent a packet with data.
+  void OnPacketOfLoad(uint32_t node);
   // A test has printed something.
   void OnOutputOfTest(uint32_t node) { accounts_[node] = {}; }
 
@@ -42,6 +45,7 @@ class WorkBudget {
 
   const uint64_t servers_;
   std::vector<Account> accounts_;
+  std::vector<uint64_t> free_packets_;  // by node: how many more of its packets count as requests
   uint64_t spent_ = 0;
   Instant settled_at_;
   double unsettled_ = 0;   // events since then

@@ -1,4 +1,6 @@
 // Bad disks: a sync or a read that fails once, a disk that is full or slow for a while, a bit that flips.
+#include <algorithm>
+
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/faults/disk_faults.h"
@@ -111,10 +113,9 @@ absl::StatusOr<NemesisRecord> RepairDisks(const Fault&, Cluster& cluster) {
   return NemesisRecord{Json(), started.empty() ? Json("disks-repaired") : Json(std::move(started))};
 }
 
-std::string DamageOfData(const Fault& fault) {
-  const bool damages = fault.kind == "flipped-bit" || fault.kind == kTruncated || fault.kind == "fsync-error";
-  return damages ? "a disk fault that damaged data" : "";
-}
+bool DamagesData(std::string_view kind) { return kind == "flipped-bit" || kind == kTruncated || kind == "fsync-error"; }
+
+std::string DamageOfData(const Fault& fault) { return DamagesData(fault.kind) ? "a disk fault that damaged data" : ""; }
 
 }  // namespace
 
@@ -144,6 +145,7 @@ extern constinit const Nemesis kDiskNemesis{
     .disk_use = {.changes = true, .reads = true},
     .sets_level = [](const Fault& fault) { return fault.kind == "full" || fault.kind == "slow"; },
     .needs_operator = DamageOfData,
+    .may_damage = [](const NemesisOptions& options) { return std::ranges::any_of(KindsOf(options), DamagesData); },
 };
 
 }  // namespace gyre

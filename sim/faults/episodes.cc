@@ -213,8 +213,22 @@ void Episodes::Inject(Fault fault, const Target& target, const SystemView& view,
 void Episodes::Open(Fault fault) {
   fault.at = changed_ = earliest_;
   if (open_.empty()) opened_ = changed_;
+  if (spares_majority_ && NemesisOf(fault).may_damage(config_.options)) ConfineDamage(NamesIn(fault));
   open_.push_back(fault);
   planned_.faults.push_back(std::move(fault));
+}
+
+// Damage adds up over a run. Once a minority of a group may have it, such faults spare the other nodes of that group.
+void Episodes::ConfineDamage(const NodeNameList& nodes) {
+  damaged_.insert(nodes.begin(), nodes.end());
+  for (const NodeNameList& group : config_.groups) {
+    const auto is_intact = [&](const std::string& node) { return Lists(group, node) && !damaged_.contains(node); };
+    const auto intact = std::ranges::count_if(group, is_intact);
+    if (intact == std::ssize(group) || intact > std::ssize(group) / 2 + 1) continue;
+    for (auto& [kind, allowed] : config_.allowed) {
+      if (NemesisOf(kind).may_damage(config_.options)) std::erase_if(allowed, is_intact);
+    }
+  }
 }
 
 // Decides how long the fault lasts.

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,7 @@ class Episodes final : public FaultScheduler {
   void InjectRandom(const Nemesis& nemesis, const Target& target, const SystemView& view);
   void Inject(Fault fault, const Target& target, const SystemView& view, const PlanEntry* entry);
   void Open(Fault fault);
+  void ConfineDamage(const NodeNameList& nodes);
   void Hold(const Fault& fault, const SystemView& view, const PlanEntry* entry);
   void AwaitReaction(const SystemView& view);
   void BeginLongOutage(LongOutage::Goal goal, const SystemView& view);
@@ -76,7 +78,7 @@ class Episodes final : public FaultScheduler {
   void PaceSteps(const SystemView& view);
 
   const uint64_t seed_;
-  const EpisodeConfig config_;
+  EpisodeConfig config_;  // ConfineDamage narrows `allowed`
   const Duration unit_;  // the typical length of a fault
   const bool spares_majority_;
   const uint64_t warm_up_;  // operations that succeed before the first fault
@@ -103,6 +105,7 @@ class Episodes final : public FaultScheduler {
   bool has_reported_leader_ = false;
   std::map<std::string, uint64_t> sent_at_change_;
   std::map<std::string, Duration> last_hit_;
+  std::set<std::string> damaged_;
 
   std::optional<std::string> logger_;  // the node that has just written a rare line
   Duration longest_wait_;

@@ -137,6 +137,7 @@ extern constinit const Nemesis kKillNemesis{
     .needs_operator = [](const Fault& fault) {
       return std::string(!IsBeginning(fault) && AreWiped(fault) ? "a restart without files" : "");
     },
+    .may_damage = [](const NemesisOptions& options) { return options.restart_files != kKept; },
     .verb = "kill",
 };
 

@@ -167,6 +167,8 @@ struct Nemesis {
   bool (*sets_level)(const Fault& fault) = [](const Fault&) { return false; };
   // Names the act if even a correct system may need an operator after it: "a membership change". Otherwise empty.
   std::string (*needs_operator)(const Fault& fault) = [](const Fault&) { return std::string(); };
+  // Whether these options let a fault damage a node's data, so that the damage outlasts the fault.
+  bool (*may_damage)(const NemesisOptions& options) = [](const NemesisOptions&) { return false; };
   // The request `$GYRE_FAULT VERB NODE...`. Empty: there is only the JSON form.
   const char* verb = "";
 };

@@ -2,8 +2,10 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -75,6 +77,36 @@ TEST_CASE("episodes hold a fault of the leader until the election, and sometimes
   CHECK(held > 3 * too_short);
   CHECK(too_short > 0);
   CHECK(at_new_leader > 2);
+}
+
+TEST_CASE("with the target minority, only faults that do no lasting damage reach all nodes in one run") {
+  const struct {
+    const char* nemesis;
+    NemesisOptions options;
+    size_t most;
+  } kCases[] = {{nemesis_name::kDisk, {}, 1},
+                {nemesis_name::kDisk, {.disk_faults = {"full"}}, 3},
+                {nemesis_name::kKill, {.restart_files = "either"}, 1},
+                {nemesis_name::kKill, {}, 3}};
+  for (const auto& row : kCases) {
+    EpisodeConfig config = ThreeNodes(row.nemesis);
+    config.options = row.options;
+    config.options.faults = {row.nemesis};
+    config.options.targets = {kMinority};
+    size_t most = 0;
+    std::set<std::string> of_all_seeds;
+    for (uint64_t seed = 1; seed <= 20; ++seed) {
+      Episodes episodes(seed, config);
+      std::set<std::string> nodes;
+      for (const Fault& fault : FaultsFrom(episodes)) {
+        if (IsBeginning(fault)) nodes.insert_range(NamesIn(fault));
+      }
+      most = std::max(most, nodes.size());
+      of_all_seeds.merge(nodes);
+    }
+    CHECK(most == row.most);
+    CHECK(of_all_seeds.size() == 3);
+  }
 }
 
 TEST_CASE("in some seeds, bursts delay a few messages for longer than the lag lasts") {

@@ -15,16 +15,22 @@ Anomaly WrongEcho(const History& history, uint32_t invoke) {
                           {"error", completion.error}})};
 }
 
+// A correct node may be starting, or may limit its rate. The recovery check finds a node that stays unavailable.
+bool IsUnavailable(const Json& error, Parity parity) {
+  if (parity != Parity::kOurs || !error.is_array() || error.AsArray().empty()) return error == Json(kConnectionRefused);
+  return error.AsArray()[0] == Json("temporarily-unavailable");
+}
+
 }  // namespace
 
-Verdict CheckEcho(const History& history, const CheckOptions&) {
+Verdict CheckEcho(const History& history, const CheckOptions& options) {
   Verdict verdict;
   Json::Array errors;
   for (uint32_t i = 0; i < history.size(); ++i) {
     const Op& op = history[i];
     if (op.process == kNemesis || op.type != OpType::kInvoke || history.pair(i) == History::kNone) continue;
     const Op& completion = history[history.pair(i)];
-    if (completion.type == OpType::kInfo || completion.error == Json(kConnectionRefused)) continue;
+    if (completion.type == OpType::kInfo || IsUnavailable(completion.error, options.parity)) continue;
     if (op.f == Atom("echo")) ++verdict.answers;
     const Json* echo = completion.value.Find("echo");
     if (completion.type == OpType::kOk && (echo == nullptr ? op.value.is_null() : *echo == op.value)) continue;

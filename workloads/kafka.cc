@@ -19,7 +19,7 @@ enum : size_t { kSend, kPoll, kCommit, kList };  // places in the protocol
 const Protocol& KafkaProtocol();
 
 constexpr Duration kCrashInterval = Seconds(30);  // of one client, on average
-constexpr Duration kFinalLimit = Seconds(10);
+constexpr Duration kFinalPatience = Seconds(10);
 
 int64_t OffsetOf(const Json& offset) {
   return offset.is_int() ? offset.AsInt() : static_cast<int64_t>(offset.AsDouble());
@@ -225,7 +225,8 @@ Workload MakeKafka(const WorkloadOptions& options) {
   parts.push_back(Stagger("crash-gap", crash_gap, Repeat("crash", crash)));
   parts.push_back(KafkaOperations("kafka", options.txn, highest));
   workload.generator = Any("any", std::move(parts));
-  workload.final_generator = KafkaFinalPolls("final", kFinalLimit, highest);
+  workload.final_generator = KafkaFinalPolls("final", kFinalPatience, highest);
+  if (options.parity_maelstrom) workload.final_generator = TimeLimit(kFinalPatience, std::move(workload.final_generator));
   workload.census = table->census;
   return workload;
 }
@@ -253,8 +254,8 @@ const RegisteredWorkload kRegistered(
     {.protocol = &KafkaProtocol(),
      .make = MakeKafka,
      .operations = "`send` of 1, 2, 3, ... to a key or `poll`, equally often; occasional `assign` and `crash`; finally "
-                   "clients crash, assign all keys and poll from the start until they have read everything, for up to "
-                   "10 s",
+                   "clients crash, assign all keys and poll from the start until they have read everything, or have "
+                   "got nothing new for 10 s",
      .check = CheckKafkaRun,
      .wrong_history = "0:send[['send','x',1]] 0:ok[['send','x',[5,1]]] 0:send[['send','x',2]] 0:ok[['send','x',[3,2]]] "
                       "1:poll[['poll']] 1:ok[['poll',{'x':[[3,2],[5,1]]}]]",

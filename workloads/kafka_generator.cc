@@ -151,13 +151,13 @@ class OperationsGenerator : public Generator {
 // Of one thread.
 class FinalPollsGenerator : public Generator {
  public:
-  FinalPollsGenerator(std::string path, std::shared_ptr<const KafkaHighest> highest)
-      : path_(std::move(path)), highest_(std::move(highest)) {}
+  FinalPollsGenerator(std::string path, Duration patience, std::shared_ptr<const KafkaHighest> highest)
+      : path_(std::move(path)), patience_(patience), highest_(std::move(highest)) {}
 
   Generated Next(const GeneratorContext& context) override {
-    if (!started_) {
-      started_ = true;
-      waiting_ = *highest_;
+    if (!deadline_.has_value()) {
+      deadline_ = context.now + patience_;
+      for (const auto& [key, offset] : *highest_) waiting_.emplace(key, -1);
     }
     if (waiting_.empty()) return Exhausted{};
     if (context.free_threads.empty()) return Pending{};
@@ -174,7 +174,7 @@ class FinalPollsGenerator : public Generator {
       emit.value = Json::Array{Json(Json::Array{"poll"})};
       emit.time = std::max(emit.time, next_poll_);
     }
-    return emit;
+    return emit.time < *deadline_ ? Generated(std::move(emit)) : Exhausted{};
   }
 
   void Taken(const GeneratorContext& context, const Emit& emit) override {
@@ -191,19 +191,23 @@ class FinalPollsGenerator : public Generator {
     if (op.type != OpType::kOk) return;
     for (const auto& [key, offset] : PolledBy(op)) {
       const auto found = waiting_.find(key);
-      if (found != waiting_.end() && found->second <= offset) waiting_.erase(found);
+      if (found == waiting_.end() || offset <= found->second) continue;
+      deadline_ = op.time + patience_;
+      found->second = offset;
+      if (offset >= highest_->at(key)) waiting_.erase(found);
     }
   }
 
   GeneratorPtr Clone(std::string path) const override {
-    return std::make_unique<FinalPollsGenerator>(std::move(path), highest_);
+    return std::make_unique<FinalPollsGenerator>(std::move(path), patience_, highest_);
   }
 
  private:
   const std::string path_;
+  const Duration patience_;
   const std::shared_ptr<const KafkaHighest> highest_;
-  KafkaHighest waiting_;  // what the polls have not reached
-  bool started_ = false;
+  KafkaHighest waiting_;  // the highest polled offset of each key whose end the polls have not reached
+  std::optional<Instant> deadline_;
   bool crashed_ = false;
   ProcessId assigned_{-1};  // the process that has all keys
   Instant next_poll_;
@@ -216,9 +220,9 @@ GeneratorPtr KafkaOperations(std::string path, const TxnLoad& options, std::shar
   return std::make_unique<OperationsGenerator>(std::move(path), options, std::move(highest));
 }
 
-GeneratorPtr KafkaFinalPolls(std::string path, Duration limit, std::shared_ptr<const KafkaHighest> highest) {
-  GeneratorPtr polls = std::make_unique<FinalPollsGenerator>(path, std::move(highest));
-  return TimeLimit(limit, EachThread(std::move(path), std::move(polls)));
+GeneratorPtr KafkaFinalPolls(std::string path, Duration patience, std::shared_ptr<const KafkaHighest> highest) {
+  GeneratorPtr polls = std::make_unique<FinalPollsGenerator>(path, patience, std::move(highest));
+  return EachThread(std::move(path), std::move(polls));
 }
 
 }  // namespace gyre

@@ -21,7 +21,8 @@ using KafkaHighest = std::map<std::string, int64_t>;
 GeneratorPtr KafkaOperations(std::string path, const TxnLoad& options, std::shared_ptr<KafkaHighest> highest);
 
 // For each thread: a crash, an assign of all keys, from the beginning (a final one), and polls until they have reached
-// the highest offset of each key; again if the thread continues as a new process. Ends when done, or after `limit`.
-GeneratorPtr KafkaFinalPolls(std::string path, Duration limit, std::shared_ptr<const KafkaHighest> highest);
+// the highest offset of each key; again if the thread continues as a new process. A thread gives up once its polls have
+// come no nearer to those offsets for the time `patience`.
+GeneratorPtr KafkaFinalPolls(std::string path, Duration patience, std::shared_ptr<const KafkaHighest> highest);
 
 }  // namespace gyre

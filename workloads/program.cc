@@ -142,6 +142,7 @@ absl::Status WorkloadProgram::Restart() {
   Stop();
   printed_.clear();
   received_.clear();
+  last_check_ = {};
   const absl::Status status = Spawn(program_, directory_, {});
   return status.ok() ? Ask(DescribeRequest(), "workload").status() : status;
 }
@@ -295,6 +296,15 @@ absl::Status WorkloadProgram::AddLabels(const Json& request, const Json& respons
   std::set<std::string>& known = type == "generate" ? labels_.by_generate[*response.Find("op")] : labels_.by_checks;
   for (const Json& label : labels->AsArray()) known.insert(label.AsString());
   return absl::OkStatus();
+}
+
+absl::StatusOr<Json> WorkloadProgram::CheckHistory(Json::Array history) {
+  Json request = Json::ObjectOf({{"type", "check"}});
+  request.Set("history", std::move(history));
+  if (request == last_check_.first) return last_check_.second;
+  absl::StatusOr<Json> violation = Ask(request, "violation");
+  if (violation.ok()) last_check_ = {std::move(request), *violation};
+  return violation;
 }
 
 absl::StatusOr<Json> WorkloadProgram::CheckEvents(std::string_view events) {

@@ -12,6 +12,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -77,7 +78,10 @@ class WorkloadProgram {
 
   const WorkloadDescription& description() const { return description_; }
   const CountedLabels& labels() const { return labels_; }
-  void ForgetLabels() { labels_ = {}; }
+  void ForgetLabels() {
+    labels_ = {};
+    last_check_ = {};
+  }
 
   // A program exits after an exception in the user's code.
   absl::Status Restart();
@@ -85,6 +89,8 @@ class WorkloadProgram {
   // Sends a request, answers the program's questions, and returns the field `field` of its response.
   absl::StatusOr<Json> Ask(const Json& request, std::string_view field, Answerer answer);
   absl::StatusOr<Json> Ask(const Json& request, std::string_view field);
+  // Returns the violation, or null. The same history twice in a row costs only one request.
+  absl::StatusOr<Json> CheckHistory(Json::Array history);
   // Returns the violation, or null. `events` is a JSON array, which is too large to build as a value.
   absl::StatusOr<Json> CheckEvents(std::string_view events);
 
@@ -116,6 +122,7 @@ class WorkloadProgram {
   std::string received_;
   WorkloadDescription description_;
   CountedLabels labels_;
+  std::pair<Json, Json> last_check_;  // the request and the violation
 };
 
 // The bound of the question {"draw": bound}, or an error for any other question.

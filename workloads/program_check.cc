@@ -1,6 +1,8 @@
 #include "workloads/program_check.h"
 
 #include <algorithm>
+#include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -13,6 +15,7 @@
 #include "sim/base/concat.h"
 #include "workloads/judges.h"
 #include "workloads/kinds.h"
+#include "workloads/program_script.h"
 
 namespace gyre {
 namespace {
@@ -74,8 +77,7 @@ absl::StatusOr<Verdict> CheckInvariants(WorkloadProgram& program, const History&
     ++verdict.answers;
     has_final_result = has_final_result || history[call.invoke].final;
   }
-  const absl::StatusOr<Json> violation =
-      program.Ask(Json::ObjectOf({{"type", "check"}, {"history", std::move(entries)}}), "violation");
+  const absl::StatusOr<Json> violation = program.CheckHistory(std::move(entries));
   if (!violation.ok()) return violation.status();
   if (!violation->is_null()) {
     absl::StatusOr<Anomaly> anomaly = AnomalyOfViolation(*violation, "ops", calls.size());
@@ -94,10 +96,49 @@ absl::StatusOr<Verdict> CheckInvariants(WorkloadProgram& program, const History&
   return verdict;
 }
 
+// Once a final operation has succeeded again at its node, its earlier results are those of an ordinary operation.
+// Returns nullopt if no final operation was repeated.
+std::optional<History> WithLastFinalResults(const History& history, const WorkloadDescription& description,
+                                            const CheckOptions& options) {
+  std::map<std::string, int64_t> listed;  // a workload may list one operation several times
+  for (const Json& op : description.final_ops) {
+    const auto [f, value] = InvocationOf(op, description);
+    ++listed[Concat(f.text(), " ", value.Dump())];
+  }
+  std::map<std::pair<int64_t, std::string>, int64_t> later;  // the successes, by client and operation
+  std::vector<Op> ops;
+  for (uint32_t i = history.size(); !listed.empty() && i-- > 0;) {
+    if (!history[i].final || history[i].type != OpType::kOk || history.pair(i) == History::kNone) continue;
+    const Op& invoked = history[history.pair(i)];
+    const int64_t process = invoked.process.value();
+    const int64_t client = options.concurrency == 0 ? process : process % options.concurrency;
+    const std::string name = Concat(invoked.f.text(), " ", invoked.value.Dump());
+    if (++later[{client, name}] <= std::max<int64_t>(listed[name], 1)) continue;
+    if (ops.empty()) ops = history.ops();
+    ops[i].final = ops[history.pair(i)].final = false;
+  }
+  return ops.empty() ? std::nullopt : std::optional(*History::Make(std::move(ops), Overlap::kLeavesOpen));
+}
+
+std::vector<UserCall> CallsToCheck(const History& history, bool keyed) {
+  std::vector<UserCall> calls = UserCallsIn(history, keyed);
+  std::erase_if(calls, [&](const UserCall& call) { return IsTrialMarker(history[call.invoke].f.text()); });
+  return calls;
+}
+
+// Each final operation gets an unknown outcome, as if it had timed out.
+std::vector<UserCall> WithoutFinalResults(const History& history, std::vector<UserCall> calls) {
+  for (UserCall& call : calls) {
+    if (!history[call.invoke].final || call.outcome != OpType::kOk) continue;
+    call.outcome = OpType::kInfo;
+    std::erase_if(call.op.AsObject(), [](const Json::Member& field) { return field.first == "result"; });
+  }
+  return calls;
+}
+
 // A check may compare a final result with all operations, so it must never see one together with a later operation.
-// To check the later operations, each final operation gets an unknown outcome, as if it had timed out.
 absl::StatusOr<Verdict> CheckInvariantsOfAllPhases(WorkloadProgram& program, const History& history,
-                                                   std::vector<UserCall> calls, const CheckOptions& options) {
+                                                   const std::vector<UserCall>& calls, const CheckOptions& options) {
   const auto recovery =
       std::ranges::find_if(calls, [&](const UserCall& call) { return history[call.invoke].recovery; });
   if (recovery == calls.end()) return CheckInvariants(program, history, calls, options);
@@ -117,16 +158,12 @@ absl::StatusOr<Verdict> CheckInvariantsOfAllPhases(WorkloadProgram& program, con
   }
   absl::StatusOr<Verdict> before = CheckInvariants(program, history, {calls.begin(), recovery}, options);
   if (!before.ok() || before->valid == Validity::kInvalid || !program.description().checks) return before;
-  for (UserCall& call : calls) {
-    if (!history[call.invoke].final || call.outcome != OpType::kOk) continue;
-    call.outcome = OpType::kInfo;
-    std::erase_if(call.op.AsObject(), [](const Json::Member& field) { return field.first == "result"; });
-  }
   // The control shows whether the check accepts a history without final results at all.
-  const absl::StatusOr<Verdict> control = CheckInvariants(program, history, {calls.begin(), recovery}, options);
+  const absl::StatusOr<Verdict> control =
+      CheckInvariants(program, history, WithoutFinalResults(history, {calls.begin(), recovery}), options);
   if (absl::Status restarted = control.ok() ? absl::OkStatus() : program.Restart(); !restarted.ok()) return restarted;
   if (!control.ok() || control->valid == Validity::kInvalid) return before;
-  absl::StatusOr<Verdict> whole = CheckInvariants(program, history, calls, options);
+  absl::StatusOr<Verdict> whole = CheckInvariants(program, history, WithoutFinalResults(history, calls), options);
   return whole.ok() && whole->valid != Validity::kInvalid ? before : in_recovery(whole);
 }
 
@@ -190,11 +227,30 @@ absl::Status CheckCheckerOf(const WorkloadDescription& description) {
   return absl::OkStatus();
 }
 
+absl::StatusOr<bool> FailsFinalCheck(WorkloadProgram& program, const History& history, const CheckOptions& options) {
+  const WorkloadDescription& description = program.description();
+  const auto is_final_result = [](const Op& op) { return op.final && op.type == OpType::kOk; };
+  if (!(description.checks || description.checks_final) || std::ranges::none_of(history.ops(), is_final_result))
+    return false;
+  if (const auto last = WithLastFinalResults(history, description, options))
+    return FailsFinalCheck(program, *last, options);
+  const std::vector<UserCall> calls = CallsToCheck(history, false);
+  const absl::StatusOr<Verdict> verdict = CheckInvariants(program, history, calls, options);
+  if (!verdict.ok()) return verdict.status();
+  if (verdict->anomalies.empty()) return false;
+  // Without `check_final`, a `check` may fail in the same way because it has no final results at all.
+  if (!description.checks || !description.checks_final) return true;
+  const auto control = CheckInvariants(program, history, WithoutFinalResults(history, calls), options);
+  if (absl::Status restarted = control.ok() ? absl::OkStatus() : program.Restart(); !restarted.ok()) return restarted;
+  return !control.ok() || control->anomalies.empty() || control->anomalies[0].witness != verdict->anomalies[0].witness;
+}
+
 absl::StatusOr<Verdict> CheckWithProgram(WorkloadProgram& program, const History& history, const CheckOptions& options,
                                          bool keyed) {
   const WorkloadDescription& description = program.description();
-  std::vector<UserCall> calls = UserCallsIn(history, keyed);
-  std::erase_if(calls, [&](const UserCall& call) { return IsTrialMarker(history[call.invoke].f.text()); });
+  if (const auto last = WithLastFinalResults(history, description, options))
+    return CheckWithProgram(program, *last, options, keyed);
+  const std::vector<UserCall> calls = CallsToCheck(history, keyed);
   std::vector<std::pair<std::string, Verdict>> parts;
   absl::Status status;
   const auto add = [&](const char* name, absl::StatusOr<Verdict> verdict) {

@@ -14,6 +14,9 @@ namespace gyre {
 absl::StatusOr<Verdict> CheckWithProgram(WorkloadProgram& program, const History& history, const CheckOptions& options,
                                          bool keyed = false);
 
+// Whether `check` or `check_final` fails in a way that later results of the final operations might cure.
+absl::StatusOr<bool> FailsFinalCheck(WorkloadProgram& program, const History& history, const CheckOptions& options);
+
 // An operation as the program's checks get it, without its index.
 Json EntryForCheck(const History& history, const UserCall& call, const CheckOptions& options);
 

@@ -381,8 +381,16 @@ Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& opt
   std::vector<std::pair<Atom, Json>> final_ops;
   for (const Json& op : description.final_ops) final_ops.push_back(InvocationOf(op, description));
   if (options.script != nullptr) workload.script_error.Update(AddScripted(*options.script, description, &final_ops));
-  if (!final_ops.empty()) workload.scripting = Workload::Scripting::kOwn;
-  if (!final_ops.empty()) workload.final_generator = std::make_unique<FinalOperations>(std::move(final_ops));
+  if (!final_ops.empty()) {
+    workload.scripting = Workload::Scripting::kOwn;
+    workload.final_generator = std::make_unique<FinalOperations>(final_ops);
+    workload.repeat_final = [load, final_ops](const std::vector<Op>& ops) -> GeneratorPtr {
+      if (!load.mistake->ok()) return nullptr;
+      const absl::StatusOr<bool> fails = FailsFinalCheck(*load.program, *History::Make(ops), *load.check_options);
+      *load.mistake = fails.status();
+      return fails.value_or(false) ? std::make_unique<FinalOperations>(final_ops) : nullptr;
+    };
+  }
   // A final operation often reads everything, with a request for each item.
   constexpr int64_t kFinalMessages = 1000;
   workload.client.final_extra = std::min(options.mean_latency, Seconds(1)) * kFinalMessages;

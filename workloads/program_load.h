@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "checkers/check_options.h"
 #include "sim/net/decisions.h"
 #include "workloads/program.h"
 #include "workloads/program_script.h"
@@ -26,6 +27,7 @@ struct ProgramLoad {
   absl::Status* mistake = nullptr;                      // gets the first error of `generate`, which ends the main phase
   std::vector<DerivedOp>* derived = nullptr;            // optional
   std::map<std::string, bool>* tried_faults = nullptr;  // as in TrialSettings
+  const CheckOptions* check_options = nullptr;
 };
 
 // Rejects a workload that has no source of operations, or no way to invoke them.

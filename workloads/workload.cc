@@ -53,6 +53,7 @@ SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, Scrip
   load.probes_per_node = workload.probes_per_node;
   load.final_generator = std::move(workload.final_generator);
   load.converges = workload.converges;
+  load.repeat_final = std::move(workload.repeat_final);
   load.setup = std::move(workload.setup);
   return load;
 }

@@ -49,6 +49,7 @@ struct WorkloadOptions {
   std::vector<std::pair<std::string, std::string>> trial_faults;  // kinds and nodes
   bool has_crash_points = false;
   std::optional<Duration> converge_within;
+  Duration recover_within;
 
   std::string ValueOf(const OwnOption& option) const {
     const auto found = own.find(option.name);
@@ -89,6 +90,7 @@ struct Workload {
   std::shared_ptr<const ReplyCensus> census;
   // Optional: wraps the main phase, and adds operations that no script has. `generator` then paces and ends itself.
   std::function<GeneratorPtr(GeneratorPtr)> expand;
+  std::function<GeneratorPtr(const std::vector<Op>&)> repeat_final;  // as in SimulationLoad
   std::shared_ptr<TrafficShaper> shaper;
   // How a script (sim/clients/script.h) can replace the generator.
   enum class Scripting : uint8_t {

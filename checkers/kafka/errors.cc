@@ -213,7 +213,10 @@ class KafkaErrorFinder {
       if (!message.sent_ok || message.polled_ok) continue;
       const uint32_t look = looks[message.key];
       const bool looked_for = look != History::kNone && kafka_.ops[look].invoked > message.acknowledged;
-      if (!looked_for && parity_ == Parity::kOurs) {
+      // A poll that returned any message may have had a full page, and the next poll would return more.
+      const auto has_messages = [](const KafkaRun& run) { return run.end > run.begin; };
+      const bool is_omitted = looked_for && std::ranges::none_of(kafka_.PollsOf(kafka_.ops[look]), has_messages);
+      if (!is_omitted && parity_ == Parity::kOurs) {
         errors_.not_looked_for.push_back(m);
       } else {
         Add(KafkaErrorKind::kUnseen, {.key = message.key, .message = m, .op2 = looked_for ? look : History::kNone});

@@ -43,8 +43,8 @@ struct KafkaError {
 
 struct KafkaErrors {
   std::vector<KafkaError> of[kKafkaErrorKinds];
-  // Messages that were acknowledged and not polled, but no answered poll of their key began after that: whether they
-  // are in the log nobody knows. With Parity::kMaelstrom they are unseen.
+  // Acknowledged messages that were not polled, but that may be in the log: the last poll of their key began before the
+  // acknowledgement, or still returned messages. With Parity::kMaelstrom they are unseen.
   std::vector<uint32_t> not_looked_for;
   std::vector<KafkaError>& operator[](KafkaErrorKind kind) { return of[static_cast<size_t>(kind)]; }
   const std::vector<KafkaError>& operator[](KafkaErrorKind kind) const { return of[static_cast<size_t>(kind)]; }

@@ -41,6 +41,7 @@ TrialMasks::TrialMasks(const SerialTrial* trial, const SerialOptions* options, c
       known_(*known),
       tokens_(*trial, options),
       times_(known->times),
+      of_restarts_(known->of_restarts),
       fresh_fields_(known->fresh_fields) {
   std::map<std::string, std::vector<size_t>> serial;  // by order, and by which steps have succeeded
   for (size_t i = 0; i < trial_.runs.size(); ++i) {
@@ -59,6 +60,12 @@ TrialMasks::TrialMasks(const SerialTrial* trial, const SerialOptions* options, c
     if (place.is_fresh) LearnGrowth(name, &place);
   }
   LearnDurations();
+  const KeyRun* before = nullptr;
+  for (const KeyRun& run : trial_.runs) {
+    if (run.mode != RunMode::kAroundFault || !IsComplete(run)) continue;
+    if (before != nullptr) LearnRestart(*before, run);
+    before = &run;
+  }
 }
 
 // For each field of a call in which a value has replaced another: the values that have gone, and those that have come.
@@ -191,6 +198,37 @@ void TrialMasks::LearnDurations() {
   }
 }
 
+std::set<TokenPlace> TrialMasks::SteadyPlaces() const {
+  std::set<TokenPlace> places;
+  for (const KeyRun& run : trial_.runs) {
+    if (run.mode != RunMode::kSerial || run.observations.empty()) continue;
+    for (const TrialCall* call : run.order.empty() ? StepsAndLastObservation(run) : WithCalls({}, run.steps)) {
+      for (const ResultToken& token : tokens_.Of(*call, run)) places.insert(token.place);
+    }
+  }
+  const auto is_serial = [&](const Use& use) { return trial_.runs[use.run].mode == RunMode::kSerial; };
+  const auto is_usual = [&](const auto& value) { return std::ranges::any_of(value.second, is_serial); };
+  std::erase_if(places, [&](const TokenPlace& name) { return std::ranges::count_if(places_.at(name).uses, is_usual) > 1; });
+  return places;
+}
+
+// Both keys were last observed after the fault.
+void TrialMasks::LearnRestart(const KeyRun& before, const KeyRun& after) {
+  const auto at_first = [](const KeyRun& run) { return WithCalls(WithCalls({}, run.steps), run.observations[0].calls); };
+  const auto at_last = [](const KeyRun& run) { return WithCalls({}, run.observations.back().calls); };
+  std::set<TokenPlace> candidates = SteadyPlaces();
+  for (const auto& [gone, come] : ChangesOf(before, at_last(before), after, at_last(after))) {
+    for (const ResultToken& token : come) candidates.erase(token.place);
+  }
+  const auto is_serial = [&](const Use& use) { return trial_.runs[use.run].mode == RunMode::kSerial; };
+  for (const auto& [gone, come] : ChangesOf(before, at_first(before), after, at_first(after))) {
+    for (const ResultToken& token : come) {
+      const bool is_new = std::ranges::none_of(places_.at(token.place).uses.at(token.text()), is_serial);
+      if (is_new && candidates.contains(token.place)) of_restarts_.insert(token.place);
+    }
+  }
+}
+
 // The words of a text and the items of a list can move, so a value that only one run has is fresh in any position.
 bool TrialMasks::IsFresh(const ResultToken& token) const {
   if (!fresh_fields_.contains(token.place.field)) return false;
@@ -222,13 +260,14 @@ Json::Array TrialMasks::Outcome(const KeyRun& run, const TrialCalls& calls, IdKi
   const auto replace = [&](const ResultToken& token) -> Json {
     const Place& place = places_.at(token.place);
     const bool is_time = times_.contains(token.place);
-    if (place.constants.contains(token.text()) || (!is_time && !IsFresh(token))) {
+    const bool is_of_restart = of_restarts_.contains(token.place);
+    if (!is_of_restart && (place.constants.contains(token.text()) || (!is_time && !IsFresh(token)))) {
       compared_.insert(token.place.field);
       return token.value;
     }
     masked_.insert(token.place.field);
     if (is_time) return "<time>";
-    if (place.kind > named) return "<masked>";
+    if (is_of_restart || place.kind > named) return "<masked>";
     const Id id = id_of(token);
     const size_t first = first_call.try_emplace(id, outcome.size()).first->second;
     if (first < outcome.size() || place.kind == IdKind::kCounter) compared_.insert(token.place.field);
@@ -246,6 +285,7 @@ Json::Array TrialMasks::Outcome(const KeyRun& run, const TrialCalls& calls, IdKi
 
 void TrialMasks::AddTo(KnownValues* known) const {
   known->times = times_;
+  known->of_restarts = of_restarts_;
   known->fresh_fields = fresh_fields_;
   for (const auto& [name, place] : places_) {
     for (const auto& [text, uses] : place.uses) known->seen.emplace(name, text);

@@ -7,6 +7,10 @@
 // A duration can be the same in all serial runs, and longer in an overlap, just like an amount after a race. It counts
 // as a time only if it changes when the same serial run is slowed (workloads/serial/experiments.h).
 //
+// A term or the name of an instance is the same in all serial runs, until a restart. It is masked if a fault between two
+// serial runs gives it a value that it never had, and old keys then show that value too. Data that an operation wrote
+// does not pass that test: a new key gets the usual value again, and an old key keeps its value or loses it.
+//
 // A random id may be a hash of the time, such as an ETag. So it counts as shared only if requests at different times
 // share it.
 #pragma once
@@ -32,6 +36,7 @@ enum class IdKind : uint8_t {
 struct KnownValues {
   std::set<std::pair<TokenPlace, std::string>> seen;
   std::set<TokenPlace> times;
+  std::set<TokenPlace> of_restarts;
   std::set<std::string> fresh_fields;
   std::set<std::string> cured;  // the kinds of refusal that have ended after a wait
 };
@@ -50,6 +55,8 @@ class TrialMasks {
   // The fields in which Outcome has kept a value, or the relation between two ids.
   const std::set<std::string>& compared() const { return compared_; }
   const std::set<std::string>& ignored() const { return tokens_.ignored(); }
+  // The places that have one value in all serial runs, which the operation `a` has neither changed nor added.
+  std::set<TokenPlace> SteadyPlaces() const;
   void AddTo(KnownValues* known) const;
 
  private:
@@ -70,6 +77,7 @@ class TrialMasks {
   void LearnFreshValues(const std::vector<size_t>& equal_runs);
   void LearnGrowth(const TokenPlace& name, Place* place);
   void LearnDurations();
+  void LearnRestart(const KeyRun& before, const KeyRun& after);
   bool Recurs(const ResultToken& token) const;
   bool IsFresh(const ResultToken& token) const;
 
@@ -78,6 +86,7 @@ class TrialMasks {
   const TrialTokens tokens_;
   std::map<TokenPlace, Place> places_;
   std::set<TokenPlace> times_;
+  std::set<TokenPlace> of_restarts_;
   std::set<std::string> fresh_fields_;
   std::set<std::string> masked_;
   std::set<std::string> compared_;

@@ -39,6 +39,14 @@ std::optional<std::string> SerialJudge::WhyNothingWasCompared() const {
   return Concat("no operation changed the result of an observation", masked_.empty() ? "" : ", apart from " + masked);
 }
 
+bool SerialJudge::MayBeOfRestart(const SerialTrial& trial) const {
+  TrialCheck check = Check(&trial);
+  if (check.FirstSuspect() == nullptr) return false;
+  KnownValues known = known_;
+  known.of_restarts.merge(check.masks().SteadyPlaces());
+  return TrialCheck(&trial, &options_, &known).FirstSuspect() == nullptr;
+}
+
 void SerialJudge::Add(const SerialTrial& trial) {
   TrialCheck check = Check(&trial);
   if (trial.kind == kWalkTrial) walks_.push_back(trial);

@@ -30,6 +30,11 @@ std::string TrialKey(size_t trial, size_t run, RunMode mode, std::string_view or
   return key;
 }
 
+bool IsComplete(const KeyRun& run) {
+  return !run.observations.empty() && std::ranges::none_of(run.observations.back().calls, IsError) &&
+         std::ranges::all_of(run.steps, [](const TrialCall& step) { return step.outcome == OpType::kOk; });
+}
+
 std::optional<KeyRun> RunOfKey(const Json* key) {
   if (key == nullptr || !key->is_string() || key->AsString().size() != kTrialKeyLength) return std::nullopt;
   const std::string& text = key->AsString();

@@ -38,6 +38,7 @@ enum class RunMode : char {
   kConcurrent = 'c',
   kInterrupted = 'f',
   kAfterFaults = 'r',
+  kAroundFault = 'e',  // serial, before or after a fault that interrupts nothing
   kUntouched = 'u',  // only observed
   kUnchecked = 'w',
 };
@@ -80,6 +81,9 @@ struct KeyRun {
   std::vector<TrialCall> steps = {};  // the prefix, and then `order`
   std::vector<Observation> observations = {};
 };
+
+// Whether all steps have succeeded, and the last observation has had no error.
+bool IsComplete(const KeyRun& run);
 
 // A run without calls, or nullopt if `key` is null or not a trial's key.
 std::optional<KeyRun> RunOfKey(const Json* key);

@@ -181,7 +181,8 @@ bool TrialCheck::IsCheckable() const {
 
 std::optional<Mismatch> TrialCheck::MismatchOf(const KeyRun& run, IdKind ids, bool is_strict) {
   const bool is_concurrent = run.mode == RunMode::kConcurrent;
-  const bool is_last_try = run.mode == RunMode::kAfterFaults && &run == &trial_.runs.back();
+  const bool is_last_try = run.mode == RunMode::kAfterFaults &&
+                           &run == &std::ranges::find_last(trial_.runs, run.mode, &KeyRun::mode).front();
   if (!IsCheckable() || (!is_concurrent && run.mode != RunMode::kInterrupted && !is_last_try)) return std::nullopt;
   const char* kind = is_concurrent ? "no-serial-order" : is_last_try ? "differs-after-faults" : "partial-operation";
   if (!BeginsAsUsual(run, is_last_try ? SIZE_MAX : trial_.prefix)) {

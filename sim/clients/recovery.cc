@@ -131,7 +131,8 @@ bool IsMalformedReply(const RunFinding& finding) { return finding.facts.Find("mi
 bool NeverAnswers(const RunFinding& finding) { return finding.facts.StringField("what") == "never-answers"; }
 
 bool IsWarningOfPass(const RunFinding& finding) {
-  constexpr std::string_view kKinds[] = {kEndlessTraffic, kFailedAgain, kReconnectLoop, kStall, kThreadDied};
+  constexpr std::string_view kKinds[] = {kEndlessTraffic,  kFailedAgain, kReconnectLoop,
+                                         kSlowConvergence, kStall,       kThreadDied};
   return std::ranges::count(kKinds, finding.kind) > 0 || (IsMalformedReply(finding) && !finding.invalidates);
 }
 

@@ -20,6 +20,7 @@ inline constexpr char kNoRecovery[] = "no-recovery";
 inline constexpr char kEndlessTraffic[] = "endless-traffic";
 inline constexpr char kFailedAgain[] = "failed-again";
 inline constexpr char kReconnectLoop[] = "reconnect-loop";
+inline constexpr char kSlowConvergence[] = "slow-convergence";
 inline constexpr char kStall[] = "stall";
 inline constexpr char kThreadDied[] = "thread-died";
 // Whether the finding is the outage of an operation that has never worked.

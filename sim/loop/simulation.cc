@@ -1,7 +1,7 @@
 // The event loop. A run's life: every node starts and gets init from the harness (c0), then the workload's setup, and
 // its opening if it has one; the main phase, with the faults of the plan; if the workload has a final phase, all is
-// healed, a pause in which the system recovers, and then that; a wait for clients that are programs; the
-// recovery check (sim/clients/recovery.h); the end. A crash cancels the pause and the final phase.
+// healed, a pause in which the system recovers, and then that, repeated while its check fails; a wait for clients that
+// are programs; the recovery check (sim/clients/recovery.h); the end. A crash cancels the pause and the final phase.
 #include "sim/loop/simulation.h"
 
 #include <algorithm>
@@ -58,6 +58,7 @@ class Simulation {
         opening_generator_(std::move(load.opening)),
         final_generator_(std::move(load.final_generator)),
         converges_(load.converges),
+        repeat_final_(std::move(load.repeat_final)),
         main_generator_(std::move(load.generator)),
         probes_(std::move(load.probes)),
         probe_plan_{.per_node = load.probes_per_node, .is_per_client = load.client.must_recover, .deadline = {}},
@@ -97,6 +98,8 @@ class Simulation {
   bool CallHook(const std::function<absl::Status()>& hook, Instant now);
   void StartMain(Instant now);
   void OnClientsStep(Instant now);
+  void StartFinal(GeneratorPtr generator, Instant at);
+  bool RepeatFinal(Instant now);
   void CancelFinalPhase(Instant now);
   void AwaitTests(Instant now);
   void ContinueAwaiting(Instant now);
@@ -118,6 +121,7 @@ class Simulation {
   GeneratorPtr opening_generator_;
   GeneratorPtr final_generator_;
   const bool converges_;
+  const std::function<GeneratorPtr(const std::vector<Op>&)> repeat_final_;
   GeneratorPtr main_generator_;
   const std::shared_ptr<Generator> probes_;
   ProbePlan probe_plan_;
@@ -139,6 +143,8 @@ class Simulation {
 
   Phase phase_ = Phase::kInit;
   bool skips_final_ = false;
+  bool repeats_final_ = false;
+  std::optional<Duration> final_wait_;
   bool has_checked_recovery_ = false;
   std::optional<NetStats> net_before_probes_;
   AlarmId tests_alarm_ = queue_.MakeAlarm("tests", StepClients{});
@@ -159,6 +165,7 @@ class Simulation {
 absl::StatusOr<SimulationResult> Simulation::Run() {
   Enter(Phase::kInit, Instant());
   transit_.network().BeginCalm();
+  transit_.network().SetLossless(config_.lossless);
   absl::Status started = servers_.Start(NodeRole::kServer, Instant());
   if (started.ok()) started = servers_.Start(NodeRole::kService, Instant());
   if (!started.ok()) {
@@ -353,10 +360,32 @@ void Simulation::OnClientsStep(Instant now) {
   if (!clients_.Step(now)) return;
   if (phase_ == Phase::kOpening) return StartMain(now);
   if (phase_ == Phase::kProbe) return CheckHealth(now);
+  if (phase_ == Phase::kFinal && RepeatFinal(now)) return;
   const bool has_final = phase_ == Phase::kMain && final_generator_ != nullptr;
   if (has_final && !findings_.has_crash()) return Enter(Phase::kRecovery, now);
   skips_final_ = skips_final_ || has_final;
   AwaitTests(now);
+}
+
+void Simulation::StartFinal(GeneratorPtr generator, Instant at) {
+  final_wait_ = at - *faults_.healed_at();
+  clients_.StartPhase(std::move(generator), at);
+}
+
+// Data that the final operations miss may only be late. Each repetition doubles the wait, and the last one begins at
+// the limit of the recovery check.
+bool Simulation::RepeatFinal(Instant now) {
+  if (!repeat_final_ || !config_.awaits_backoff || config_.recover_within == Duration() || skips_final_) return false;
+  GeneratorPtr again = repeat_final_(clients_.ops());
+  if (again == nullptr && repeats_final_) {
+    Json facts = Json::ObjectOf({{"what", kSlowConvergence}, {"seconds", final_wait_->ns() / Seconds(1).ns()}});
+    findings_.Add(NodeId(static_cast<uint32_t>(driver_)), {now, "", kSlowConvergence, std::move(facts), false});
+  }
+  if (again == nullptr || *final_wait_ >= config_.recover_within) return false;
+  repeats_final_ = true;
+  const Instant healed = *faults_.healed_at();
+  StartFinal(std::move(again), std::max(now, healed + std::min((now - healed) * 2, config_.recover_within)));
+  return true;
 }
 
 // Operations in flight still complete. The run goes on for a moment, so that logs show the consequences of the crash.
@@ -466,8 +495,7 @@ void Simulation::Enter(Phase phase, Instant now) {
     case Phase::kRecovery:
       record.text = "recovery";
       faults_.HealAll(now);
-      clients_.StartPhase(std::move(final_generator_),
-                          converges_ || has_faults ? faults_.ConvergedAt(now) : now);
+      StartFinal(std::move(final_generator_), converges_ || has_faults ? faults_.ConvergedAt(now) : now);
       break;
     case Phase::kFinal:
     case Phase::kAwaitTests:
@@ -556,6 +584,8 @@ SimulationResult Simulation::Result() {
   result.reason = reason_;
   result.skips_final = skips_final_;
   result.converges = converges_;
+  result.final_wait = final_wait_;
+  result.repeats_final = repeats_final_;
   if (config_.recover_within > Duration() && !config_.skips_recovery_check)
     result.has_checked_recovery = has_checked_recovery_;
   result.end_facts = std::move(end_facts_);

@@ -31,6 +31,9 @@ struct SimulationLoad {
   GeneratorPtr final_generator;  // nullptr: none
   // Whether nodes may need time to agree. If not, the final phase of a run without faults begins at once.
   bool converges = true;
+  // Optional. Gets the history after the final phase. If a check fails that later results might pass, it returns the
+  // final operations again. Otherwise it returns nullptr.
+  std::function<GeneratorPtr(const std::vector<Op>&)> repeat_final;
   std::vector<SetupRequest> setup;
   std::shared_ptr<Generator> probes;  // the operations of the recovery check; nullptr: none
   uint64_t probes_per_node = 10;      // the unit of that check's effort
@@ -61,6 +64,9 @@ struct SimulationResult {
   EndReason reason = EndReason::kCompleted;
   bool skips_final = false;   // a crash decided the verdict, so final operations may be missing
   bool converges = true;      // as in SimulationLoad
+  // From the end of the load and the faults until the final operations began for the last time.
+  std::optional<Duration> final_wait;
+  bool repeats_final = false;
   // Whether the recovery check has probed each node to its end; nullopt: the run has no such check.
   std::optional<bool> has_checked_recovery;
   Json end_facts;             // why, as the facts of a finding, for any reason but kCompleted

@@ -39,6 +39,7 @@ struct SimulationConfig {
   std::string driver;
   uint32_t concurrency = 1;  // client threads
   NetworkConfig network;
+  std::vector<std::string> lossless;  // as in Network::SetLossless
   static constexpr uint64_t kDefaultMaxMessages = 10'000'000;
   uint64_t max_messages = kDefaultMaxMessages;
   static constexpr uint64_t kDefaultMaxWork = 3'000'000;

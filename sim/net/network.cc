@@ -72,7 +72,9 @@ std::optional<Instant> Network::Arrival(uint64_t key, NodeId src, NodeId dest, c
   if (between_servers && links_.IsBroken(src, dest, now)) return std::nullopt;
   // Asked even without a loss rate: an override may lose one message of a run that loses none.
   const bool lost = decisions_->Choose("loss", key, now, 0, [&](Draw& draw) {
-    return static_cast<int64_t>(between_servers && draw.Chance(Now(config_.loss)));
+    const auto is_lossless = [&](NodeId end) { return std::ranges::contains(lossless_, roster.name(end)); };
+    return static_cast<int64_t>(between_servers && draw.Chance(Now(config_.loss)) && !is_lossless(src) &&
+                                !is_lossless(dest));
   }) != 0;
   if (lost) {
     Acts(&loss_);

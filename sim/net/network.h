@@ -61,6 +61,9 @@ class Network {
   void BeginCalm() { calm_ = true; }
   void EndCalm() { calm_ = false; }
 
+  // Random loss spares the links of the endpoints with these names.
+  void SetLossless(std::vector<std::string> names) { lossless_ = std::move(names); }
+
   // Partitions and lags do not affect what clients send and get.
   LinkFaults& links() { return links_; }
   // Whether what arrives now gets through: "", or why it is dropped.
@@ -84,6 +87,7 @@ class Network {
   NetworkConfig config_;
   Decisions* decisions_;
   bool calm_ = false;
+  std::vector<std::string> lossless_;
   std::vector<uint64_t> name_hashes_;  // by NodeId, as far as they were needed
   // How often each (source, destination, content) was sent: the n of the n-th occurrence. Most contents occur
   // once, so that the first is remembered in a set, at half of a map's price: this is the one thing here that

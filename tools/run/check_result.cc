@@ -107,6 +107,18 @@ void AllowForEarlyEnd(Verdict* verdict) {
   verdict->details.Set("valid?", ToJson(verdict->valid));
 }
 
+// A final read proves only that the system had not converged by then, so the report must say how long it had.
+void AddDeadline(const SimulationResult& simulation, Anomaly* anomaly) {
+  if (!simulation.converges || !simulation.final_wait.has_value() || IsCertain(*anomaly)) return;
+  const bool was_repeated = simulation.repeats_final && anomaly->kind == "invariant-violated";
+  const auto is_final = [&](int64_t position) {
+    return std::cmp_less(position, simulation.history.size()) && simulation.history[static_cast<size_t>(position)].final;
+  };
+  if (!was_repeated && std::ranges::none_of(NamedOperations(anomaly->witness), is_final)) return;
+  anomaly->witness.Set("deadline", Json::ObjectOf({{"option", was_repeated ? "recover-within" : "converge-within"},
+                                                   {"wait_ns", simulation.final_wait->ns()}}));
+}
+
 // The verdict of all checkers, in Maelstrom's map. The anomalies of the workload's checker come first.
 Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation, Verdict workload) {
   const CheckOptions options = CheckOptionsOf(config);
@@ -199,6 +211,7 @@ void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
   // The shrinker has stopped such a candidate, and must not take it for a smaller failure.
   if (simulation.events >= config.candidate.max_events) workload.anomalies.clear();
   if (simulation.skips_final || IsCutShort(simulation)) AllowForEarlyEnd(&workload);
+  for (Anomaly& anomaly : workload.anomalies) AddDeadline(simulation, &anomaly);
   const int64_t answers = workload.answers;
   Verdict verdict = JudgeRun(config, simulation, std::move(workload));
   if (result->properties.has_value()) AddProperties(*result->properties, &verdict);

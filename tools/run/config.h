@@ -208,6 +208,13 @@ struct RunConfig {
                                      .role = OptionRole::kCheck});
 
   NetworkOptions network;
+  std::string loss_scope = Option(&loss_scope, "all",
+                                  {.name = "loss-scope",
+                                   .takes = "NAME",
+                                   .help = "all, or partitions: --p-loss spares the services that partitions spare",
+                                   .page = HelpPage::kFaults,
+                                   .choices = "all partitions",
+                                   .role = OptionRole::kFault});
   uint64_t seq_kv_staleness = Option(&seq_kv_staleness, 32,
                                      {.name = "seq-kv-staleness",
                                       .takes = "N",

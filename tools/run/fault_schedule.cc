@@ -8,6 +8,7 @@
 #include "sim/faults/crash_point.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
+#include "sim/services/services.h"
 #include "tools/run/containers.h"
 #include "tools/run/start_crash.h"
 #include "tools/run/upgrade.h"
@@ -160,6 +161,17 @@ std::vector<std::pair<std::string, std::string>> TrialFaultsOf(const RunConfig& 
     for (size_t i = nodes.size(); i-- > 0;) faults.emplace_back(kind, nodes[i]);
   }
   return faults;
+}
+
+std::vector<std::string> LosslessNodesOf(const RunConfig& config) {
+  std::vector<std::string> names;
+  if (config.loss_scope == "all") return names;
+  for (const ServiceRow& service : Services()) names.emplace_back(service.name);
+  const std::vector<std::string> targets = StruckBy(nemesis_name::kPartition, config);
+  for (const NodeConfig& node : config.nodes) {
+    if (node.container.has_value() && !IsAmong(targets, node.name)) names.push_back(node.name);
+  }
+  return names;
 }
 
 std::vector<std::string> ScheduledFaultNames(const RunConfig& config) {

@@ -33,6 +33,9 @@ bool HasRealServers(const RunConfig& config);
 // A timetable does not wait. Real servers need seconds to recover, and many kinds of fault leave no time to work.
 bool SuitsTimetable(const RunConfig& config);
 
+// The endpoints that --loss-scope spares. Clients of gyre's own see a lost packet only as a delay or a timeout.
+std::vector<std::string> LosslessNodesOf(const RunConfig& config);
+
 // The faults that the schedule can inject, as Coverage names them.
 std::vector<std::string> ScheduledFaultNames(const RunConfig& config);
 

@@ -164,6 +164,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   if (const NodeConfig* node = FindNode(config.nodes, &NodeTraits::defines_operations)) simulation.driver = node->name;
   simulation.concurrency = config.concurrency;
   simulation.network = config.network;
+  simulation.lossless = LosslessNodesOf(config);
   simulation.faults = config.faults;
   simulation.episodes = EpisodeConfigOf(config);
   simulation.refuses_when_down = config.nemesis_schedule != kTimetable;
@@ -228,6 +229,7 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
   options.trial_faults = TrialFaultsOf(config);
   options.has_crash_points = DiskUseOf(config).changes;
   options.converge_within = config.converge_within;
+  options.recover_within = config.recover_within;
   options.repeats_command = config.repeats_client;
   options.parity_maelstrom = config.parity == "maelstrom";
   return options;

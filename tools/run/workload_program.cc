@@ -73,8 +73,10 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunC
 }
 
 Workload ProgramRun::MakeWorkload(const WorkloadOptions& options, Decisions* decisions, bool records_script) {
-  return MakeProgramWorkload(
-      {program_, node_->name, decisions, &mistake_, records_script ? &derived_ : nullptr, &tried_faults_}, options);
+  check_options_ = CheckOptionsOf(config_);
+  return MakeProgramWorkload({program_, node_->name, decisions, &mistake_, records_script ? &derived_ : nullptr,
+                              &tried_faults_, &check_options_},
+                             options);
 }
 
 void ProgramRun::WatchLog(SimulationHooks* hooks) {
@@ -97,13 +99,14 @@ absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
   }
   if (!mistake_.ok()) return EscapedMistake(mistake_);
   const auto check = [&](const History& part) -> absl::StatusOr<Verdict> {
-    // A check may have kept state from its first call.
+    // A check may have kept state from an earlier call.
     const WorkloadDescription& description = program_->description();
-    const bool is_stale = &part != &simulation->history && description.has_own_check() && !description.has_model;
+    const bool is_first = &part == &simulation->history;
+    const bool is_stale =
+        is_first ? simulation->repeats_final : description.has_own_check() && !description.has_model;
     if (absl::Status status = is_stale ? program_->Restart() : absl::OkStatus(); !status.ok()) return status;
-    CheckOptions options = CheckOptionsOf(config_);
-    options.lacks_final = simulation->skips_final;
-    return CheckWithProgram(*program_, part, options);
+    check_options_.lacks_final = simulation->skips_final;
+    return CheckWithProgram(*program_, part, check_options_);
   };
   absl::StatusOr<Verdict> verdict = CheckEarlyPhasesFirst(simulation->history, check);
   if (!verdict.ok()) return EscapedMistake(verdict.status());

@@ -48,6 +48,7 @@ class ProgramRun {
   const RunConfig& config_;
   const NodeConfig* const node_ = FindNode(config_.nodes, &NodeTraits::defines_operations);
   WorkloadProgram* const program_;
+  CheckOptions check_options_;
   absl::Status mistake_;
   std::vector<DerivedOp> derived_;
   std::map<std::string, bool> tried_faults_;

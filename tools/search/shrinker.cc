@@ -41,7 +41,10 @@ RunSize SizeOf(const RunConfig& config, const Trial& trial) {
   // A trial injects its own faults. The history has two entries for each beginning and each end.
   const auto of_trials =
       config.has_trials && trial.history ? std::ranges::count(trial.history->ops(), kNemesis, &Op::process) / 4 : 0;
-  return {.operations = config.has_trials ? CountStepsOfTrials(trial) : trial.summary.operations,
+  const auto is_final_call = [](const Op& op) { return op.final && op.type == OpType::kInvoke; };
+  const auto fixed = trial.needs_final_phase ? std::ranges::count_if(trial.history->ops(), is_final_call) : 0;
+  return {.operations =
+              config.has_trials ? CountStepsOfTrials(trial) : trial.summary.operations - static_cast<size_t>(fixed),
           .faults = static_cast<size_t>(std::ranges::count_if(config.faults, IsBeginning) + of_trials) +
                     (StartCrashOf(config).has_value() ? 1 : 0),
           .fault_acts = config.faults.size(),
@@ -279,6 +282,7 @@ bool Shrinker::IsLarger(const RunConfig& config, const Trial& trial) const {
 // A candidate that does much more work than the best run is useless, such as a cluster that retries its setup forever.
 RunConfig Shrinker::Bounded(RunConfig candidate) const {
   if (HasNode(candidate, &NodeTraits::is_standalone)) return candidate;
+  if (trial_.needs_final_phase) candidate.converge_within = given_.converge_within;
   const bool starts_anew = candidate.nodes.size() < best_.nodes.size() && trial_.summary.packets > 0;
   candidate.candidate.max_events =
       starts_anew ? trial_.events + kEventsOfStart : std::bit_ceil(2 * trial_.events + 10 * kEventsOfStart);

@@ -89,6 +89,11 @@ std::vector<ScriptedOp> ScriptedOpsOf(const Steps& steps, bool is_ordered) {
   return ops;
 }
 
+// A run with fewer final operations could fail on a correct system too, so they are not steps that a pass may remove.
+bool KeepsFinalPhase(const RunConfig& config, const Trial& trial) {
+  return trial.needs_final_phase && config.script.has_value();
+}
+
 }  // namespace
 
 Steps StepsOf(const RunConfig& config, const Trial& trial) {
@@ -116,6 +121,7 @@ Steps StepsOf(const RunConfig& config, const Trial& trial) {
     step.is_final = config.script ? !step.op : (*trial.history)[op.invoke].final || step.from >= config.time_limit;
   }
   MarkRelated(&steps);
+  if (KeepsFinalPhase(config, trial)) std::erase_if(steps, [](const RunStep& step) { return step.is_final; });
   if (trial.summary.failure.anomaly == kNoRecovery) MarkLastSuccess(&steps);
   std::ranges::stable_sort(steps, {}, &RunStep::from);
   return steps;
@@ -151,6 +157,7 @@ RunConfig WithSteps(RunConfig config, const Trial& trial, Steps steps) {
     config.script->main = ScriptedOpsOf(steps, config.workload == kCommandsWorkload || config.has_trials);
     for (const ScriptedOp& op : config.script->main) operations.push_back({kOperationKind, DecisionKeyOf(op), 1, 0});
   }
+  if (KeepsFinalPhase(config, trial)) operations.clear();
   return WithOverrides(WithOverrides(std::move(config), kOperationKind, operations), kClientKind, clients);
 }
 

@@ -33,6 +33,7 @@ struct RunStep {
 using Steps = std::vector<RunStep>;
 
 // By time. `config` has the faults and the script of `trial`. Operations before the main phase are not steps.
+// Final operations are steps only if the failure is certain without them.
 Steps StepsOf(const RunConfig& config, const Trial& trial);
 // The run with only these steps. Its main phase lasts at least until the last operation has begun.
 RunConfig WithSteps(RunConfig config, const Trial& trial, Steps steps);

@@ -82,6 +82,7 @@ Json DetailsOf(const RunConfig& config, const RunResult& result, FailureLocator 
                          {"real_history", real},
                          {"main_start", result.simulation.main_start.ns()},
                          {"witness", Json::Array{ListOf(witness.operations), witness.shown.ns()}},
+                         {"needs_final_phase", earliest != nullptr && !IsCertainAnomaly(earliest->kind)},
                          {"earliest_witness", ListOf(NamedOperations(earliest ? earliest->witness : Json()))},
                          {"first", Json::Array{first.subject, ListOf(first.operations), first.shown.ns(),
                                                first.headline, earliest ? ObjectOf(*earliest) : Json()}}});
@@ -118,6 +119,7 @@ absl::Status ParseDetails(const Json& json, const RunConfig& config, Trial* tria
   trial->has_details = true;
   trial->main_start = Instant(json.Find("main_start")->AsInt());
   trial->witness = {NumbersIn(witness[0]), Instant(witness[1].AsInt())};
+  trial->needs_final_phase = json.Find("needs_final_phase")->AsBool();
   trial->earliest_witness = NumbersIn(*json.Find("earliest_witness"));
   trial->first = {{first[0].AsString(), NumbersIn(first[1]), Instant(first[2].AsInt()), first[3].AsString()}, first[4]};
   trial->tape = std::make_shared<DelayTape>(TapeFromJson(*json.Find("tape")));

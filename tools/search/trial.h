@@ -73,6 +73,7 @@ struct Trial {
   std::shared_ptr<const DelayTape> tape;
   std::shared_ptr<const RunConfig> scripted;  // as from WithRecordedScript, if the request asked for it
   Witness witness;
+  bool needs_final_phase = false;         // later operations might cure the failure, as with a lost element
   std::vector<int64_t> earliest_witness;  // the positions that the witness of the earliest anomaly names
   FirstFailure first;                     // needs a locator
 };

@@ -99,20 +99,44 @@ void StartInterrupted(TrialStage* stage, const Interruption& aim) {
   };
 }
 
-// Repeats `task`, with growing waits, while `is_needed` and for the patience of the trial.
-TrialStage::Task RepeatWhile(TrialStage* stage, const std::function<bool()>& is_needed, const TrialStage::Task& task,
-                             Duration waited = {}) {
+// Repeats `task`, with growing waits, while `is_needed` and until the waits add up to `limit`.
+TrialStage::Task RepeatWhile(TrialStage* stage, Duration limit, const std::function<bool()>& is_needed,
+                             const TrialStage::Task& task, Duration waited = {}) {
   return [=] {
-    if (waited >= stage->settings.patience || !is_needed()) return;
-    const Duration wait = std::min(Seconds(1) + waited / 2, stage->settings.patience - waited);
-    stage->Do({stage->Sleep(wait), task, RepeatWhile(stage, is_needed, task, waited + wait)});
+    if (waited >= limit || !is_needed()) return;
+    const Duration wait = std::min(Seconds(1) + waited / 2, limit - waited);
+    stage->Do({stage->Sleep(wait), task, RepeatWhile(stage, limit, is_needed, task, waited + wait)});
   };
 }
 
+// Repeats the kinds of fault of the plan between serial runs, which shows the values that change by design. A leader
+// may have moved, so each node gets its turn.
+void TestRestarts(TrialStage* stage) {
+  const auto is_needed = [stage] { return stage->judge().MayBeOfRestart(stage->trial()); };
+  if (!is_needed()) return;
+  std::vector<TrialFault> faults = stage->plan().faults;
+  for (const TrialFault& other : stage->settings.faults) {
+    const bool is_new = std::ranges::count(faults, NameOf(other), [](const auto& each) { return NameOf(each); }) == 0;
+    if (is_new && std::ranges::contains(faults, other.kind, &TrialFault::kind)) faults.push_back(other);
+  }
+  const TrialStage::Task run = stage->SerialRun(RunMode::kAroundFault, "a");
+  const auto is_incomplete = [stage] { return stage->run() == nullptr || !IsComplete(*stage->run()); };
+  const TrialStage::Task retry = RepeatWhile(stage, stage->settings.recovery, is_incomplete, run);
+  const auto observe = ObserveRuns(stage, [](const KeyRun& each) { return each.mode == RunMode::kAroundFault; });
+  std::vector<TrialStage::Task> tasks = {run, retry};
+  for (const TrialFault& fault : faults) {
+    tasks.push_back(RunIf(stage, [=] { return !is_incomplete() && is_needed(); },
+                          {[=] { InjectInterruption(stage, {fault}); }, stage->AwaitWorkers(), run, retry, observe}));
+  }
+  stage->Do(std::move(tasks));
+}
+
+// A restart could repair real damage, so no suspect run is observed after TestRestarts.
 TrialStage::Task AwaitRepair(TrialStage* stage) {
-  return RepeatWhile(
-      stage, [stage] { return HasSuspect(stage); },
+  const TrialStage::Task wait = RepeatWhile(
+      stage, stage->settings.recovery, [stage] { return HasSuspect(stage); },
       ObserveRuns(stage, [stage](const KeyRun& run) { return stage->Check().IsSuspect(run); }));
+  return [=] { stage->Do({wait, [stage] { TestRestarts(stage); }}); };
 }
 
 // Each dead connection in a pool may fail one operation, so a run is repeated until it gets the usual results.
@@ -129,7 +153,7 @@ void RunInterruptions(TrialStage* stage) {
   for (const Interruption& aim : InterruptionsOf(stage)) {
     add({prefix,
          RepeatWhile(
-             stage, [stage] { return stage->is_abandoned(); }, prefix),
+             stage, stage->settings.patience, [stage] { return stage->is_abandoned(); }, prefix),
          [=] { StartInterrupted(stage, aim); }, stage->AwaitWorkers(), [stage] { stage->on_send = nullptr; },
          stage->Observe()},
         AwaitRepair(stage));
@@ -137,14 +161,14 @@ void RunInterruptions(TrialStage* stage) {
   const TrialStage::Task last = stage->SerialRun(RunMode::kAfterFaults, "a");
   const auto is_unusual = [stage] { return stage->run() != nullptr && !stage->Check().BeginsAsUsual(*stage->run()); };
   const auto is_interrupted = [](const KeyRun& run) { return run.mode == RunMode::kInterrupted; };
-  add({last, RepeatWhile(stage, is_unusual, last)},
+  add({last, RepeatWhile(stage, stage->settings.recovery, is_unusual, last)},
       [=] { stage->Do({stage->Sleep(kUsualRetryTime), ObserveRuns(stage, is_interrupted), AwaitRepair(stage)}); });
   stage->Do(std::move(tasks));
 }
 
 }  // namespace
 
-// No experiment can follow a fault, so all of them come first.
+// A fault may do lasting damage, so the experiments about time come first.
 void StartFaultTrial(TrialStage* stage) {
   const auto has_error = [stage] {
     return stage->has_had_faults && (stage->is_abandoned() || std::ranges::any_of(stage->run()->steps, IsError));
@@ -156,7 +180,7 @@ void StartFaultTrial(TrialStage* stage) {
   std::vector<TrialStage::Task> tasks;
   for (const char* order : {"a", "a", "", ""}) {
     const TrialStage::Task run = stage->SerialRun(RunMode::kSerial, order);
-    tasks.insert(tasks.end(), {run, RepeatWhile(stage, has_error, run)});
+    tasks.insert(tasks.end(), {run, RepeatWhile(stage, stage->settings.patience, has_error, run)});
   }
   const LateRuns late = MakeLateRuns(stage, [] { return std::set<std::string>{"a"}; });
   tasks.insert(tasks.end(), {SlowClockRuns(stage, "a", [] { return true; }), late.begin, WaitBetweenRuns(stage, "a"),

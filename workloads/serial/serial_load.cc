@@ -94,6 +94,8 @@ void AddTrials(TrialSettings settings, const WorkloadOptions& options, Workload*
     (*settings.tried)[NameOf(faults.emplace_back(TrialFault{kind, node}))] = false;
   settings.latency = options.mean_latency;
   settings.patience = options.converge_within.value_or(Seconds(60));
+  settings.recovery = options.converge_within.value_or(std::max(settings.patience, options.recover_within));
+  settings.faults = faults;
   settings.has_crash_points = options.has_crash_points;
   const auto stage = std::make_shared<TrialStage>(std::move(settings));
   const int64_t size = std::clamp<int64_t>(options.time_limit.ns() / Seconds(1).ns(), 1, kMaxRaceTrials);

@@ -25,6 +25,8 @@ struct TrialSettings {
   GenerateCall generate;
   Duration latency = {};
   Duration patience = {};                        // a difference counts if it lasts this long
+  Duration recovery = {};                        // the same after a fault
+  std::vector<TrialFault> faults = {};           // all that the trials of the run may inject
   bool has_crash_points = false;                 // a kill can wait for a file change
   absl::Status* mistake = nullptr;               // borrowed; an error ends the trials
   std::map<std::string, bool>* tried = nullptr;  // borrowed; as in Coverage::outages

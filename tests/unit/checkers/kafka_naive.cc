@@ -402,8 +402,8 @@ class Naive {
     }
   }
 
-  // Whether an answered poll of the key began after the message was first acknowledged. A poll is of the keys that it
-  // returns, and of those that its process was last assigned.
+  // Whether the last answered poll of the key began after the message was first acknowledged, and returned nothing. A
+  // poll is of the keys that it returns, and of those that its process was last assigned.
   bool LookedFor(const std::string& key, const Json& value) const {
     const auto acknowledges = [&](const NaiveOp& op) {
       const std::vector<Pair>* list = Find(op.sends, key);
@@ -412,13 +412,15 @@ class Naive {
     };
     const auto first = std::find_if(ops_.begin(), ops_.end(), acknowledges);
     if (first == ops_.end()) return false;
+    std::map<uint32_t, bool> is_empty;  // by invocation
     for (size_t i = 0; i < ops_.size(); ++i) {
       const NaiveOp& op = ops_[i];
       const uint32_t invoked = pairs_[op.position] == History::kNone ? op.position : pairs_[op.position];
       if ((op.f != "poll" && op.f != "txn") || op.type != OpType::kOk || invoked <= first->position) continue;
-      if (Find(op.polls, key) != nullptr || Assigned(i, key)) return true;
+      if (Find(op.polls, key) == nullptr && !Assigned(i, key)) continue;
+      is_empty[invoked] = std::ranges::all_of(op.polls, [](const auto& polled) { return polled.second.empty(); });
     }
-    return false;
+    return !is_empty.empty() && is_empty.rbegin()->second;
   }
 
   bool Assigned(size_t i, const std::string& key) const {

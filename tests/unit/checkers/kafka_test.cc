@@ -398,7 +398,7 @@ const Row kRows[] = {
      "['int-send-skip']",
      ""},
     {"0:send[['send','x',1]] 0:ok[['send','x',[0,1]]] 0:send[['send','x',2]] 0:ok[['send','x',[1,2]]] "
-     "1:poll[['poll']] 1:ok[['poll',{'x':[[1,2]]}]]",
+     "1:poll[['poll']] 1:ok[['poll',{'x':[[1,2]]}]] 1:poll[['poll']] 1:ok[['poll',{'x':[]}]]",
      "['lost-write','unseen']", "@lost-write-no-poll-ever"},
     {"0:poll[['poll']] 0:ok[['poll',{'x':[[3,7]]}]] 0:poll[['poll']] 0:ok[['poll',{'x':[]}]]",
      "['never-sent']", "@never-sent-nobody-sent"},
@@ -431,7 +431,7 @@ const Row kRows[] = {
      "['G1c','PL-2-cycle-exists']", "@let-txn-send-poll"},
     {"0:send[['send','x',1],['send','x',2],['send','x',3]] "
      "0:ok[['send','x',[0,1]],['send','x',[4,2]],['send','x',[9,3]]] 1:poll[['poll']] "
-     "1:ok[['poll',{'x':[[0,1]]}]]",
+     "1:ok[['poll',{'x':[[0,1]]}]] 1:poll[['poll']] 1:ok[['poll',{'x':[]}]]",
      "['unseen']", "@unseen-messages-key-acknowledged"},
     {"0:send[['send','x',1]] 0:info 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]]}]]",
      "[]",
@@ -440,7 +440,7 @@ const Row kRows[] = {
      "1:send[['send','y',3]] 1:ok[['send','y',[1,3]]] 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]],'y':[[1,3]]}]]",
      "['lost-write']", "@lost-write-not-told-came"},
     {"0:send[['send','x',9007199254740993]] 0:ok[['send','x',[0,9007199254740993]]] 1:poll[['poll']] "
-     "1:ok[['poll',{'x':[[0,9007199254740992.0]]}]]",
+     "1:ok[['poll',{'x':[[0,9007199254740992.0]]}]] 1:poll[['poll']] 1:ok[['poll',{'x':[]}]]",
      "['inconsistent-offsets','lost-write','never-sent','unseen']", "@never-sent-beyond-came-back"},
 };
 
@@ -471,6 +471,11 @@ const LookRow kLooks[] = {
     {"0:send[['send','y',3]] 0:ok[['send','y',[0,3]]] 1:poll[['poll']] 1:info", Validity::kUnknown,
      "@messages-acknowledged-not-polled"},
     {"1:poll[['poll']] 1:ok[['poll',{}]]", Validity::kUnknown, nullptr},
+    {"2:poll[['poll']] 2:ok[['poll',{'x':[[0,1]]}]]", Validity::kUnknown, nullptr},
+    {"1:poll[['poll']] 1:ok[['poll',{'x':[]}]] 2:poll[['poll']] 2:ok[['poll',{'x':[[0,1]]}]]", Validity::kUnknown,
+     nullptr},
+    {"0:send[['send','y',3]] 0:ok[['send','y',[0,3]]] 1:poll[['poll']] 1:ok[['poll',{'x':[],'y':[[0,3]]}]]",
+     Validity::kUnknown, nullptr},
     {"1:poll[['poll']] 1:ok[['poll',{'y':[]}]]", Validity::kUnknown, nullptr},
     {"1:assign['x'] 1:info 1:poll[['poll']] 1:ok[['poll',{}]]", Validity::kUnknown, nullptr},
     {"1:assign['x'] 1:ok 1:assign['y'] 1:ok 1:poll[['poll']] 1:ok[['poll',{}]]", Validity::kUnknown, nullptr},

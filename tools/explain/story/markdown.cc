@@ -25,6 +25,7 @@
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/story/tellers.h"
 #include "tools/explain/story/timeline_rows.h"
+#include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/layout.h"
 #include "tools/resolve/run_options.h"
 #include "tools/trace/traffic.h"
@@ -180,6 +181,7 @@ std::string HeadOf(const Story& story, const Evidence& evidence, const HeadLimit
   }
   if (ShowsSummary(story) && !repeats_output)
     text += Concat(SummaryInMarkdown(Shortened(story.why, limits.sentence_columns)), "\n");
+  if (const std::string deadline = DeadlineInWords(story.witness); !deadline.empty()) text += deadline + "\n\n";
   if (story.cause.has_value() && !limits.is_short()) text += NeededFaultsInWords(*story.cause);
   if (story.experiments.window.has_value())
     text += Concat("**Window:** ", sentence(InWords(*story.experiments.window)));

@@ -9,6 +9,7 @@
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/story/request_story.h"
 #include "tools/explain/story/timeline_rows.h"
+#include "tools/explain/words/anomaly.h"
 #include "tools/resolve/run_options.h"
 
 namespace gyre {
@@ -57,6 +58,7 @@ Json ReportToJson(const Story& story, const Evidence& evidence, const std::strin
                          {"headline", story.headline.text},
                          {"output", story.printed},
                          {"summary", story.why},
+                         {"deadline", DeadlineInWords(story.witness)},
                          {"faults_note", story.faults_note},
                          {"evidence", BlocksToJson(story)},
                          {"checker", story.reason},

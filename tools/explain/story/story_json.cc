@@ -14,6 +14,7 @@
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/story/report_json.h"
 #include "tools/explain/story/request_story.h"
+#include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/run_options.h"
 #include "tools/trace/log_line.h"
@@ -325,6 +326,7 @@ Json ToJson(const Story& story, const Evidence& evidence) {
                          {"headline", HeadlineOf(story)},
                          {"printed", story.printed},
                          {"why", story.why},
+                         {"deadline", DeadlineInWords(story.witness)},
                          {"shows_why", ShowsSummary(story)},
                          {"needed_faults", story.cause.has_value() ? NeededFaultsInWords(*story.cause) : ""},
                          {"faults_note", story.faults_note},

@@ -45,6 +45,14 @@ std::optional<AnomalyWords> WordsOf(const Anomaly& anomaly, const History& histo
   return std::nullopt;
 }
 
+std::string DeadlineInWords(const Json& witness) {
+  const Json* deadline = witness.Find("deadline");
+  if (deadline == nullptr) return "";
+  return Concat("The system had ", RoughTime(Duration(deadline->IntField("wait_ns"))),
+                " to converge after the load and the faults. If it may need longer, raise --",
+                EscapeForTerminal(deadline->StringField("option")), ".");
+}
+
 std::string TextOf(const Anomaly& anomaly, const History& history, const CheckOptions& options) {
   const AnomalyWords words = MustHaveWords(anomaly, history, options);
   // The cause that was inferred from the run's messages, if any.

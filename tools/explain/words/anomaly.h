@@ -24,6 +24,9 @@ struct AnomalyWords {
 std::optional<AnomalyWords> WordsOf(const Anomaly& anomaly, const History& history, const CheckOptions& options,
                                     OpPositions positions = OpPositions::kShown);
 
+// How long the system had to converge before the final operations of the witness. Empty if that does not matter.
+std::string DeadlineInWords(const Json& witness);
+
 // The whole text, as stored in results. REQUIRES: a checker found the anomaly in `history`.
 std::string TextOf(const Anomaly& anomaly, const History& history, const CheckOptions& options);
 // The same as one line, without drawings.

@@ -236,6 +236,8 @@ constexpr Sentence kSentences[] = {
     {"reconnect-loop", Lead::kName,
      "reconnected to {server} in a tight loop: {attempts} refused attempts within {length_ns}, from {since_ns} on"},
     {"silent-node", Lead::kName, "gave no definite answer to its last {attempts} operations, while other nodes did"},
+    {"slow-convergence", Lead::kNone,
+     "the final check failed at first, and passed {seconds} s after the load and the faults had ended"},
 
     // Assertions.
     {"assertion-false", Lead::kName, "failed the assertion \"{message}\"<: {details}>< ({place})>"},

@@ -93,11 +93,11 @@ constexpr AnomalyRow kLogAnomalies[] = {
      "{by ops.1} sent {value2}{at value2} of key {key}, after it had sent {value}{at value}{when ops.0}: that is ", "",
      AddPlace},
     {"not-looked-for",
-     "{count} messages were acknowledged but never polled. No later successful poll requested them, so gyre cannot "
-     "tell whether they were lost. The first is {value} of key {key}: {sent sender}"},
+     "{count} messages were acknowledged but never polled. No later poll reached the end of their keys, so gyre "
+     "cannot tell whether they were lost. The first is {value} of key {key}: {sent sender}"},
     {"not-looked-for",
-     "1 message was acknowledged but never polled. No later successful poll requested it, so gyre cannot tell whether "
-     "it was lost. It is {value} of key {key}: {sent sender}"},
+     "1 message was acknowledged but never polled. No later poll reached the end of its key, so gyre cannot tell "
+     "whether it was lost. It is {value} of key {key}: {sent sender}"},
     {"nothing-ordered", "no operation depends on another, so nothing was checked"},
     {"poll-skip",
      "{by ops.1} polled {value2}{at value2} of key {key} right after its poll of {value}{at value}{when ops.0}.", "",

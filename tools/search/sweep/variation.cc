@@ -32,6 +32,7 @@ constexpr UsualChoice kUsual[] = {
     {"kv-load", "- unique unique", "any"},
     {"latency", "1 5 10 20 50", ""},
     {"latency-dist", "exponential", ""},
+    {"loss-scope", "partitions", nemesis_name::kPartition},
     {"nemesis-interval", "- - 2 5", "any"},
     {"nemesis-schedule", "episodes episodes bursts timetable", "any"},
     {"p-loss", "0 0 0.01 0.05", nemesis_name::kPartition},  // only nodes that stand partitions need to stand losses
@@ -71,13 +72,14 @@ std::string Decimal(int64_t value, int64_t scale) {
   return FormatDecimal(Ratio{static_cast<uint64_t>(value), static_cast<uint64_t>(scale)});
 }
 
-// An interval belongs to a timetable. Stacks, upgrades and --fault-targets minority keep their episodes.
+// An interval belongs to a timetable. Stacks, upgrades and --fault-targets minority keep their episodes. Loss would
+// affect all nodes at once.
 bool MayVary(std::string_view name, const RunConfig& config, const std::vector<std::string>& given,
              const std::vector<OptionRange>& ranges) {
-  const std::vector<std::string>& targets = config.nemesis.targets;
+  const bool spares_majority = std::ranges::contains(config.nemesis.targets, kMinority);
   const bool is_fixed = std::count(given.begin(), given.end(), "nemesis-schedule") > 0 || HasContainers(config.nodes) ||
-                        HasSeveralServices(config) ||
-                        std::count(targets.begin(), targets.end(), kMinority) > 0 || !config.old_nodes.empty();
+                        HasSeveralServices(config) || spares_majority || !config.old_nodes.empty();
+  if (name == "p-loss") return !spares_majority;
   if (name == "crash-at") return HasRealServers(config);  // these keep files
   if (name == "kv-load") return config.workload == "lin-kv";
   if (name == "nemesis-interval") return !is_fixed || config.nemesis_schedule == kTimetable;
@@ -196,6 +198,7 @@ Settings DrawFromChoices(const std::vector<OptionChoice>& choices, DrawSeeds see
   }
   const auto is = [&](const char* name, const char* value) { return values.contains(name) && values[name] == value; };
   if (is("nemesis-schedule", kEpisodes) || is("nemesis-schedule", kBursts)) values.erase("nemesis-interval");
+  if (!values.contains("p-loss") || is("p-loss", "0")) values.erase("loss-scope");
   // A race needs two clients of one node.
   if (is("thread-schedule", kBriefSchedule) && is("concurrency", "1n")) values["concurrency"] = "4n";
   // Unique values do not contend, so more clients only keep a node observed while requests time out.

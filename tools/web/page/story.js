@@ -87,7 +87,8 @@ export class StoryView {
     replace(this.cycle, cycleElement(story));
     replace(this.requests, waterfallElement(story));
     this.element.classList.toggle("has-requests", this.requests.hasChildNodes());
-    replace(this.why, story.shows_why ?? !story.cause?.remedy ? visible(story.why) : "");  // one answer
+    const why = story.shows_why ?? !story.cause?.remedy ? story.why : "";  // one answer
+    replace(this.why, visible([why, story.deadline].filter(Boolean).join(" ")));
     replace(this.checker, visible(story.reason));
     replace(this.excerpt, excerptElement(story, this.links));
     this.moments.hidden = story.moments.length < 2;  // the headline says it

@@ -73,9 +73,13 @@ def arguments(plan: Plan) -> list[str]:
             *(option for option, applies in options.items() if applies)]
 
 
+def write_plan(plan: Plan, project: Path) -> None:
+    (project / "plan.json").write_text(json.dumps(asdict(plan)))
+
+
 def create(plan: Plan, template: Path, project: Path) -> None:
     shutil.copytree(template, project)
-    (project / "plan.json").write_text(json.dumps(asdict(plan)))
+    write_plan(plan, project)
     (project / "run.sh").write_text(f'exec "${{GYRE:-gyre}}" {shlex.join(arguments(plan))} "$@"\n')
     if plan.kind == "compose":
         (project / "compose.yaml").write_text(compose_file(plan))

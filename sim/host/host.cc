@@ -240,6 +240,7 @@ class ProcessHost : public Host {
     config.choose = nullptr;
     config.late = Duration();
     config.charges_real_time = false;
+    config.hidden_failure = 0;
     config.watch = nullptr;
     config.at_point = nullptr;
     config.at_line = nullptr;

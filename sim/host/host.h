@@ -40,6 +40,8 @@ struct ProcessReport {
   bool has_threads = false;              // and is a server
   bool has_paused = false;
   bool has_sanitizer = false;  // as in NodeState
+  // The process of each sanitizer report, except those of Go's race detector. It is 0 for the node's main process.
+  std::vector<int> sanitizer_pids;
   Json leak;  // facts of the first leaking event, as a finding has them, or null
 };
 

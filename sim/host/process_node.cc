@@ -525,6 +525,7 @@ void ProcessNode::Observe() {
   report.has_threads |= state_->has_threads && IsServer(spec_);
   report.has_paused |= state_->has_paused;
   report.has_sanitizer |= state_->has_sanitizer;
+  report.sanitizer_pids.append_range(state_->sanitizer_pids);
   report.stops += state_->stops;
   report.calls += state_->call_count;
   if (report.leak.is_null()) report.leak = state_->leak;

@@ -24,6 +24,7 @@
 #include "tools/run/docker_run.h"
 #include "tools/run/error_watch.h"
 #include "tools/run/expected_exits.h"
+#include "tools/run/expected_reports.h"
 #include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/pack_root.h"
@@ -137,6 +138,7 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.omits_breakpoints = surroundings.omits_breakpoints;
   host.varied = surroundings.varied;
   host.charges_real_time = surroundings.charges_real_time;
+  host.hidden_failure = surroundings.hidden_failure;
   host.lists_tests = surroundings.lists_tests;
   host.line_report = surroundings.line_report;
   if (surroundings.keep_files && !surroundings.directory.empty()) {
@@ -346,6 +348,7 @@ void Report(const RunHost& run_host, const RunConfig& config, RunResult* result)
     const ProcessReport report = host.Report(i);
     result->nodes.push_back({names[i], report.call_digest, report.stops, report.calls, report.call_log,
                              report.connects, report.leak, report.unsupported, report.has_sanitizer});
+    if (i == 0) result->sanitizer_pids = report.sanitizer_pids;
     result->unpaused.insert(report.unpaused.begin(), report.unpaused.end());
     const bool is_reordered = report.has_paused || (config.thread_schedule != "fifo" && !HasPauses(config));
     if (report.has_threads) result->paused_threads = result->paused_threads == true || is_reordered;
@@ -578,6 +581,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& gi
   clock_gettime(CLOCK_REALTIME, &start);
   const RunMask mask(&config);
   absl::StatusOr<RunResult> result = RunInRoot(config, mask.WithMaskedConsole(given));
+  if (result.ok()) DropExpectedReports(config, given, &*result);
   if (result.ok()) mask.Mask(&*result);
   if (!result.ok()) result = mask.Masked(result.status());
   CheckInputs();

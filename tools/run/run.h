@@ -32,6 +32,7 @@ struct RunSurroundings {
   std::function<void(const MachineEvent&)> varied;
   bool charges_real_time = false;  // a control for gyre's clock, as in HostConfig
   bool omits_breakpoints = false;  // a control for gyre's own breakpoints. REQUIRES: the run has no pauses.
+  int hidden_failure = 0;          // a control for a sanitizer's report, as in HostConfig
   bool lists_tests = false;        // as in HostConfig. It changes the run, so the run must not be stored.
   bool needs_manifest = true;      // it hashes every file that the nodes read
   bool records_script = false;     // REQUIRES: no `workload_program`

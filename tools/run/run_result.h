@@ -73,7 +73,8 @@ struct RunResult {
   std::optional<Script> script;
   Duration main_phase;  // its length, if there is a script
   FailedTests failed_tests;
-  std::string command_output;  // of `gyre run`; not masked, so it is only searched
+  std::vector<int> sanitizer_pids;  // of the first node, as in ProcessReport
+  std::string command_output;       // of `gyre run`; not masked, so it is only searched
   TestList tests;
   // These are set if the test had a Docker engine.
   std::optional<DockerUse> docker;

@@ -245,6 +245,16 @@ void LeaveChildren(NodeState& node, const Process& process) {
 
 namespace {
 
+void ReplaceStatusByZero(Call& call) {
+  if (call.nr == SYS_wait4) {
+    WriteValue(call.pid(), call.args[1], 0);
+  } else if (siginfo_t info{}; ReadValue(call.pid(), call.args[2], &info)) {
+    info.si_code = CLD_EXITED;
+    info.si_status = 0;
+    WriteValue(call.pid(), call.args[2], info);
+  }
+}
+
 // At the exit of a wait: the child that was waited for is gone.
 void MarkReaped(Call& call) {
   if (call.result() < 0) return;
@@ -256,6 +266,7 @@ void MarkReaped(Call& call) {
   for (const auto& child : call.node.processes) {
     if (child->parent != call.thread.process || child->alive || child->reaped) continue;
     if (is_unnamed ? !IsReleased(*child) : child->ns_pid != ns_pid) continue;
+    if (child->ns_pid == call.node.config->hidden_failure) ReplaceStatusByZero(call);
     used = CpuWithChildren(call.node, *child);
     child->reaped = is_wait4 || (call.args[3] & WNOWAIT) == 0;
     if (child->reaped) call.thread.process->cpu_of_children += used;

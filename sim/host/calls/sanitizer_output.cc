@@ -35,6 +35,13 @@ bool IsAlive(const NodeState& node, uint32_t ordinal) {
   });
 }
 
+void AddReports(NodeState& node, int pid, std::vector<std::string> reports) {
+  for (std::string& report : reports) {
+    if (!IsGoRaceReport(report)) node.sanitizer_pids.push_back(pid);
+    node.sanitizer_reports.push_back(std::move(report));
+  }
+}
+
 }  // namespace
 
 bool IsWriteOfSanitizer(const Call& call) {
@@ -54,13 +61,18 @@ void WatchSanitizer(Call& call) {
   if (!ReadMemory(call.pid(), call.args[1], bytes.data(), bytes.size())) return;
   if (!is_of_runtime && !IsMinimalReport(bytes)) return;
   // In the middle of a report, the runtime sends requests to its symbolizer through another file descriptor.
-  const std::pair key(call.thread.ordinal, static_cast<int>(call.args[0]));
-  call.node.sanitizer_streams[key].Add(bytes, &call.node.sanitizer_reports);
+  const int pid = call.thread.process == call.node.main ? 0 : call.thread.process->ns_pid;
+  std::vector<std::string> reports;
+  call.node.sanitizer_streams[{call.thread.ordinal, static_cast<int>(call.args[0]), pid}].Add(bytes, &reports);
+  AddReports(call.node, pid, std::move(reports));
 }
 
 std::vector<std::string> TakeSanitizerReports(NodeState& node) {
   for (auto& [key, stream] : node.sanitizer_streams) {
-    if (!IsAlive(node, key.first)) stream.End(&node.sanitizer_reports);
+    const auto [thread, fd, pid] = key;
+    std::vector<std::string> last;
+    if (!IsAlive(node, thread)) stream.End(&last);
+    AddReports(node, pid, std::move(last));
   }
   std::erase_if(node.sanitizer_streams, [](const auto& each) { return each.second.is_empty(); });
   std::vector<std::string> reports = std::exchange(node.sanitizer_reports, {});

@@ -63,8 +63,8 @@ void RebindPart(NodeStreams& part, const Renumbering& numbers) {
 // SavedNode::CheckOwnState declines a node that has `watch` or `python_lines`, or whose `lines` may have breakpoints.
 void RebindPart(NodeReports& part, const Renumbering& /*numbers*/) {
   [[maybe_unused]] auto& [trace, watch, python_lines, code, lines, runner, machine, pause_budget, has_threads,
-                          has_paused, has_sanitizer, sanitizer_streams, sanitizer_reports, written_xml, connects,
-                          unsupported, call_log, calls, digested_calls, call_count, stops, turns, vain_turns,
+                          has_paused, has_sanitizer, sanitizer_streams, sanitizer_reports, sanitizer_pids, written_xml,
+                          connects, unsupported, call_log, calls, digested_calls, call_count, stops, turns, vain_turns,
                           last_progress, leak, findings, reported, log_limit_reported, death, stuck, opened,
                           unchecked_modules] = part;
 }

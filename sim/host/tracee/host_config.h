@@ -115,6 +115,7 @@ struct HostConfig {
   std::vector<std::string> sources;           // selects the user's own files (source/own_code.h)
   bool lists_tests = false;        // test runners name each test, even if that changes their output
   bool omits_breakpoints = false;  // on lines of native code; without pauses, that must make no difference
+  int hidden_failure = 0;          // a wait for the process with this pid returns the exit status 0
   LineReport* line_report = nullptr;          // borrowed; optional
   DiskUse disk_use;                           // of the run's faults
   DiskModel disk_model = DiskModel::kExt4;

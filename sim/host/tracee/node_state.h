@@ -433,8 +433,10 @@ struct NodeReports {
   bool has_threads = false;          // a process has started a second thread
   bool has_paused = false;
   bool has_sanitizer = false;        // a process has mapped a sanitizer's runtime
-  std::map<std::pair<uint32_t, int>, SanitizerStream> sanitizer_streams;  // by thread ordinal and file descriptor
-  std::vector<std::string> sanitizer_reports;                             // complete, and not yet in a StepResult
+  // By thread ordinal, file descriptor and pid.
+  std::map<std::tuple<uint32_t, int, int>, SanitizerStream> sanitizer_streams;
+  std::vector<std::string> sanitizer_reports;  // complete, and not yet in a StepResult
+  std::vector<int> sanitizer_pids;             // as in ProcessReport
   std::set<std::string> written_xml; // of a user's command: the .xml files that it opened to write, and its reports
   std::set<std::string> connects;    // of a user's command: the first addresses that it connected to
   std::set<std::string> unsupported; // the system calls and options that gyre has rejected, and Linux may accept

@@ -53,6 +53,18 @@ class Sanitizers(runs.RunsTestCase):
         self.check_commands("gcc")
 
     @runs.long
+    def test_a_test_may_expect_its_child_to_die_of_a_report(self):
+        self.build("gcc", "address")
+        canary = "./address use-after-free 2>report && exit 1"
+        self.gyre("run", "--seed", 1, "--doublecheck", "--", "sh", "-c", f"{canary}; grep -q AddressSanitizer report", status=0)
+        self.gyre("replay", "--strict", status=0)
+        # The test's own failure counts, and so does a report that it captures and then ignores.
+        done = self.gyre("run", "--seed", 1, "--json", "--", "sh", "-c", f"{canary}; ./address leak 2>&1 | cat; true", status=1)
+        self.assertIn(line_of("leak"), done.json()["text"])
+        tap = "./address use-after-free 2>report && echo 'not ok 1 - canary'; echo 'not ok 2 - stock'; echo 1..2; exit 1"
+        self.assertIn("stock", self.gyre("run", "--seed", 1, "--json", "--", "sh", "-c", tap, status=1).json()["text"])
+
+    @runs.long
     def test_clang(self):
         self.check_commands("clang-22")
         subprocess.run(["clang-22", "-fsanitize=undefined", "-fsanitize-minimal-runtime", SOURCE, "-o", self.path("minimal")], check=True)

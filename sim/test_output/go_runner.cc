@@ -1,6 +1,7 @@
 // go test, as text and as JSON. Go prints no count of failures. A test binary that ends normally prints the line "FAIL"
 // last, and a crash or a timeout does not.
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -23,21 +24,31 @@ bool SoundsLikeFailure(std::string_view message) {
                      {"error", "expect", "fail", "got ", "got:", "mismatch", "should", "timed out", "want"});
 }
 
-// The last message of the log that sounds like a failure, or otherwise the last message.
+// A test may also log the errors that it tolerates, but those seldom name an expected value.
+bool SoundsLikeAssertion(std::string_view message) {
+  return ContainsAny(Concat(" ", absl::AsciiStrToLower(ToAbsl(message))),
+                     {" expected ", " expected:", " want ", " want:"});
+}
+
+// The first failed assertion of the log. Otherwise the last message that sounds like a failure, or the last message.
 std::string GoMessageOf(Lines log) {
   std::vector<std::string> messages;
+  size_t first = SIZE_MAX;
   std::string rest;  // the further lines of the last message
   for (const std::string_view line : log) {
     const std::string_view text = Trimmed(line);
     if (TextBefore(text, " ").contains(".go:") && TextBefore(text, " ").ends_with(':')) {
       messages.emplace_back(text.contains(" ") ? TextAfter(text, " ") : "");
+      if (SoundsLikeAssertion(messages.back())) first = std::min(first, messages.size() - 1);
       rest.clear();
     } else if (!messages.empty() && (text.starts_with("Error:") || text.starts_with("Messages:"))) {  // testify
       messages.back() += Concat(messages.back().empty() ? "" : " ", Trimmed(TextAfter(text, ":")));
+      first = std::min(first, messages.size() - 1);
     } else if (IndentOf(line) > 0 && !text.empty()) {
       rest += Concat(rest.empty() ? "" : " ", text);
     }
   }
+  if (first < messages.size()) return messages[first];
   const auto failure = std::find_if(messages.rbegin(), messages.rend(), SoundsLikeFailure);
   return failure != messages.rend() ? *failure
          : messages.empty()         ? ""
@@ -87,7 +98,8 @@ class GoPackageReader {
     const std::string_view message = TextBefore(lines[crash], " [recovered");
     // The runner reports a panic of a test's own goroutine, and then raises it again.
     if (message != lines[crash] && failures->size() > first) {
-      failures->back() = WithMessage(failures->back().test, message);
+      if (!SoundsLikeAssertion(failures->back().assertion))
+        failures->back() = WithMessage(failures->back().test, message);
     } else if (const std::string_view test = TestInTraces(lines.subspan(crash)); !test.empty()) {
       failures->push_back(WithMessage(test, message));
     }

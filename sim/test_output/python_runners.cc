@@ -1,6 +1,8 @@
 // pytest and unittest.
 #include <algorithm>
+#include <functional>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -106,6 +108,15 @@ std::optional<TestFailure> OfCrashDump(Lines lines) {
                      lines[fatal].substr(lines[fatal].find(kFatal)));
 }
 
+// unittest lists errors first too. The traceback of tearDown or of a cleanup function has no frame of the test.
+bool IsErrorOfCleanup(Lines section) {
+  if (!LineAt(section, 1).starts_with("ERROR: ")) return false;
+  const std::string frame = Concat(", in ", TextBefore(TextAfter(LineAt(section, 1), ": "), " ("));
+  return frame.starts_with(", in tearDown") || std::ranges::none_of(section, [&](std::string_view line) {
+           return line.ends_with(frame) || ContainsAny(line, {", in setUp", ", in asyncSetUp"});
+         });
+}
+
 // pytest ends each line of its progress with the share of the collected tests that have run.
 SuiteExtent ExtentOfPytest(Lines lines, size_t starts) {
   const auto is_done = [](std::string_view line) { return line.ends_with("[100%]"); };
@@ -139,6 +150,10 @@ TestResults ReadPytest(Lines lines) {
     if (part[0].contains(" short test summary info ")) AddPytestSummary(part, first, &results.failures);
     if (!ContainsAny(part[0], {"= FAILURES =", "= ERRORS ="})) continue;
     for (const Lines section : Sections(part, IsPytestHeading)) results.failures.push_back(OfPytestSection(section));
+    // pytest lists errors first, but a teardown often fails only because its test has failed.
+    std::ranges::stable_partition(results.failures | std::views::drop(first), [](const TestFailure& each) {
+      return !each.test.starts_with("ERROR at teardown of ");
+    });
   }
   if (std::optional<TestFailure> crash = OfCrashDump(lines)) {
     results.failures.push_back(*std::move(crash));
@@ -156,7 +171,9 @@ TestResults ReadPytest(Lines lines) {
 TestResults ReadUnittest(Lines lines) {
   TestResults results;
   bool hides_tests = false;
-  for (const Lines section : Sections(lines, [](std::string_view line) { return line.starts_with("=========="); })) {
+  std::vector<Lines> sections = Sections(lines, [](std::string_view line) { return line.starts_with("=========="); });
+  std::ranges::stable_partition(sections, std::not_fn(IsErrorOfCleanup));
+  for (const Lines section : sections) {
     const std::string_view heading = LineAt(section, 1);
     if (!heading.starts_with("FAIL: ") && !heading.starts_with("ERROR: ")) continue;
     // "test_stock (shop.Shop.test_stock)"; before Python 3.11, "test_stock (shop.Shop)".

@@ -277,6 +277,34 @@ TEST_CASE("a plain script's failure is its last line that is not a summary") {
   }
 }
 
+TEST_CASE("the failure of a test is its first error") {
+  const auto traceback = [](std::string_view kind, std::string_view function, std::string_view error) {
+    return Concat("==========\n", kind, ": test_renew (t.Lease.test_renew)\nTraceback (most recent call last):\n",
+                  "  File \"t.py\", line 3, in ", function, "\n    check()\n", error, "\n");
+  };
+  const std::string own = traceback("FAIL", "test_renew", "AssertionError: lost");
+  const std::string go = "--- FAIL: TestRenew (0.00s)\n    a_test.go:2: retrying after an error: unexpected EOF\n";
+  const std::pair<std::string, std::string> rows[] = {
+      {"=== ERRORS ===\n___ ERROR at teardown of test_renew ___\nE   OSError: left\n"
+       "=== FAILURES ===\n___ test_renew ___\nE   AssertionError: lost\n",
+       "lost"},
+      {"=== ERRORS ===\n___ ERROR at teardown of test_renew ___\nE   OSError: left\n", "OSError: left"},
+      {traceback("ERROR", "tearDown", "OSError: left") + own, "lost"},
+      {traceback("ERROR", "remove_lease", "OSError: left") + own, "lost"},
+      {traceback("ERROR", "test_renew", "OSError: lost") + traceback("FAIL", "tearDown", "AssertionError: left"),
+       "OSError: lost"},
+      {go + "    a_test.go:3: got 1, want 2\n    a_test.go:9: failed to close\nFAIL\n", "got 1, want 2"},
+      {go + "    a_test.go:3: \n        Error:  lost\n    a_test.go:9: \n        Error:  left\nFAIL\n", "lost"},
+      {go + "    a_test.go:3: got nil, want a lease\npanic: nil map [recovered]\n\ngoroutine 4 [running]:\n",
+       "got nil, want a lease"},
+      {go + "    a_test.go:3: timed out\nFAIL\n", "timed out"},
+  };
+  for (const auto& row : rows) {
+    CAPTURE(row.first);
+    CHECK(FindTestFailure(row.first).assertion == row.second);
+  }
+}
+
 TEST_CASE("failures that a runner tolerates") {
   const std::string two_tests =
       R"(<testsuite><testcase classname="t" name="a"/><testcase classname="t" name="b"/></testsuite>)";

@@ -58,6 +58,10 @@ std::string ListedFailure(const SuiteReport::Entry& entry, uint64_t seeds) {
 
 }  // namespace
 
+std::string TextOf(const SuiteReport::Entry& entry) {
+  return EscapeForTerminal(entry.gate.test.empty() ? entry.message : LabelWithMessage(entry));
+}
+
 bool SuiteReport::IsIgnored(const std::string& name) const {
   return std::any_of(ignored_.begin(), ignored_.end(), [&](const std::string& part) { return name.contains(part); });
 }
@@ -83,16 +87,19 @@ std::string SuiteReport::MissingProof(const FailedTests& failed) const {
   return failed.missing_proof;
 }
 
-SuiteReport::Entry* SuiteReport::Find(const FailureGate& gate, const std::string& unfinished_test) {
+SuiteReport::Entry* SuiteReport::Find(const Entry& failure) {
+  const FailureGate& gate = failure.gate;
   size_t messages = 0;
   Entry* last = nullptr;
   for (Entry& each : entries_) {
     if (each.gate.test != gate.test || (gate.test.empty() && each.gate.failure.anomaly != gate.failure.anomaly))
       continue;
-    if (gate.test.empty() && each.first.failed_tests.unfinished != unfinished_test) continue;
+    if (gate.test.empty() && each.first.failed_tests.unfinished != failure.first.failed_tests.unfinished) continue;
+    if (each.is_ignored) return &each;
+    if (each.has_text != failure.has_text) continue;
     const bool is_same = gate.test.empty() ? Compare(each.gate.failure, gate.failure) == FailureMatch::kSame
                                            : each.gate.message == gate.message;
-    if (is_same || each.is_ignored) return &each;
+    if (is_same) return &each;
     if (++messages >= kMaxMessagesOfTest) last = &each;
   }
   return last;
@@ -103,25 +110,26 @@ std::string SuiteReport::Add(const RunSummary& run) {
   const FailedTests& failed = run.failed_tests;
   ++seeds_;
   if (run.valid == Validity::kValid) ++passed_;
-  if (run.valid == Validity::kValid && failed.has_wanted_text) passes_with_text_ = true;
-  if (run.valid == Validity::kValid && failed.has_similar_text) passes_with_similar_text_ = true;
+  if (run.valid == Validity::kValid) matches_of_passes_ |= TextMatchesOf(run, "", wanted_text_) & ~kTextInMessage;
   if (run.valid != Validity::kValid && Accepts(run) && MissingProof(failed).empty()) has_whole_run_ = true;
   std::string news;
   const auto add = [&](const std::string& test, const std::string& message) {
-    const FailureGate gate = FailureGate::Of(run, test);
-    Entry* entry = Find(gate, failed.unfinished);
-    // The wanted text may have values, by which failures are not told apart.
-    const bool is_first_match = !wanted_text_.empty() && entry != nullptr && !entry->is_ignored &&
-                                HasText(message, wanted_text_) && Wanted(UINT64_MAX).empty();
-    if (entry == nullptr || is_first_match) {
-      entry = &entries_.emplace_back(Entry{gate, message, run, !test.empty() && IsIgnored(test)});
+    Entry found = {FailureGate::Of(run, test), message, run, !test.empty() && IsIgnored(test)};
+    found.gate.text = wanted_text_;
+    const unsigned matches = found.gate.matches = TextMatchesOf(run, LabelWithMessage(found), wanted_text_);
+    // The output of a run with several failures does not show which of them has the text.
+    found.has_text = (matches & (kTextInMessage | (failed.names.size() > 1 ? 0 : kTextInOutput))) != 0;
+    Entry* entry = Find(found);
+    if (entry == nullptr) {
+      entry = &entries_.emplace_back(std::move(found));
       const char* const verb = run.valid == Validity::kInvalid ? " fails: " : " has no verdict: ";
-      const std::string text = test.empty() ? message : LabelWithMessage(*entry);
-      if (!entry->is_ignored) news += Concat("Seed ", run.seed, verb, EscapeForTerminal(text), "\n");
+      if (!entry->is_ignored) news += Concat("Seed ", run.seed, verb, TextOf(*entry), "\n");
+    } else if (entry->needs_long_pauses) {
+      found.seeds = entry->seeds;
+      *entry = std::move(found);
     }
     ++entry->seeds;
-    entry->is_always_with_text = entry->is_always_with_text && failed.has_wanted_text;
-    entry->is_always_similar = entry->is_always_similar && failed.has_similar_text;
+    entry->gate.matches &= matches;
   };
   // A hang and the test that hangs are one failure.
   const bool is_stuck_in_test = !failed.unfinished.empty() && run.failure.anomaly != "command-failed";
@@ -135,19 +143,16 @@ std::string SuiteReport::Add(const RunSummary& run) {
 
 // Text elsewhere in the output belongs to a failure only if passing seeds do not print it.
 std::vector<SuiteReport::Entry*> SuiteReport::Wanted(uint64_t min_similar_seeds) {
-  std::vector<Entry*> by_message, by_output, by_similar_message, by_similar_output;
-  for (Entry& each : entries_) {
-    if (each.is_ignored) continue;
-    if (HasText(LabelWithMessage(each), wanted_text_)) by_message.push_back(&each);
-    if (each.is_always_with_text && !passes_with_text_) by_output.push_back(&each);
-    if (each.seeds < min_similar_seeds) continue;
-    if (HasSimilarText(LabelWithMessage(each), wanted_text_)) by_similar_message.push_back(&each);
-    if (each.is_always_similar && !passes_with_similar_text_) by_similar_output.push_back(&each);
+  std::vector<Entry*> wanted;
+  for (const unsigned match : {kTextInMessage, kTextInOutput, kSimilarMessage, kSimilarOutput}) {
+    for (Entry& each : entries_) {
+      const bool has_match = (each.gate.matches & ~matches_of_passes_ & match) != 0;
+      if (has_match && !each.is_ignored && (match >= kTextInOutput || each.seeds >= min_similar_seeds))
+        wanted.push_back(&each);
+    }
+    if (!wanted.empty()) break;
   }
-  for (const std::vector<Entry*>& entries : {by_message, by_output, by_similar_message}) {
-    if (!entries.empty()) return entries;
-  }
-  return by_similar_output;
+  return wanted;
 }
 
 std::string SuiteReport::WhyNotIgnored(const RunSummary& run) const {

@@ -14,14 +14,15 @@ namespace gyre {
 class SuiteReport {
  public:
   struct Entry {
-    FailureGate gate;     // its `test` is empty if the output names no test
+    // Its `test` is empty if the output names no test. Its `matches` are those that each of its seeds had.
+    FailureGate gate;
     std::string message;  // with the values of `first`
     RunSummary first;     // the run in which it first occurred
     bool is_ignored = false;
+    bool has_text = false;  // the wanted text has values, so it tells failures apart that are otherwise the same
     uint64_t seeds = 0;
-    bool is_always_with_text = true;  // each of those seeds printed the wanted text
-    bool is_always_similar = true;    // or that text with other values
     // The caller sets these.
+    bool needs_long_pauses = false;  // the next run with this failure replaces `first`
     FailureClass kind = FailureClass::kUnsorted;
     std::optional<Duration> delay = {};  // as of NeededDelay
     bool is_delay_smallest = false;
@@ -63,7 +64,7 @@ class SuiteReport {
 
  private:
   std::vector<const Entry*> Sorted() const;
-  Entry* Find(const FailureGate& gate, const std::string& unfinished_test);
+  Entry* Find(const Entry& failure);
   bool IsIgnored(const std::string& name) const;
   // Whether the run has a failure that is not among its named tests, or may have one.
   bool HasUnnamedFailure(const RunSummary& run) const;
@@ -71,12 +72,14 @@ class SuiteReport {
 
   const std::vector<std::string> ignored_;
   const std::string wanted_text_;
-  bool passes_with_text_ = false;
-  bool passes_with_similar_text_ = false;
+  unsigned matches_of_passes_ = 0;  // of the wanted text, in the output of any seed that passed
   std::vector<Entry> entries_;
   uint64_t seeds_ = 0;
   uint64_t passed_ = 0;
   bool has_whole_run_ = false;  // an ignored seed is proven to have run the whole suite
 };
+
+// The test and the message, safe for a terminal.
+std::string TextOf(const SuiteReport::Entry& entry);
 
 }  // namespace gyre

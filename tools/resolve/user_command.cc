@@ -178,6 +178,15 @@ RunConfig WithTestCommand(RunConfig config, const Words& command) {
   return config;
 }
 
+RunConfig WithLate(RunConfig config, Duration late) {
+  Words& typed = config.provenance.run_words;
+  const auto end = std::ranges::find(typed, "--");
+  const auto option = std::ranges::find(typed.begin(), end, "--late");
+  typed.insert(typed.erase(option, option == end ? end : option + 2), {"--late", Concat(late.ns() / 1'000'000)});
+  config.late = late;
+  return config;
+}
+
 bool WasTyped(const RunConfig& config, const std::string& word) {
   return std::ranges::count(config.provenance.run_words, word) + std::ranges::count(config.found_by.words, word) > 0;
 }

@@ -74,6 +74,8 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
 Words TestCommandOf(const RunConfig& config);
 // The same run with other arguments for the same program.
 RunConfig WithTestCommand(RunConfig config, const Words& command);
+// The same run with another --late, also in the command that gyre prints. REQUIRES: `late` is whole milliseconds.
+RunConfig WithLate(RunConfig config, Duration late);
 // Whether run.json has the word as part of the typed command line.
 bool WasTyped(const RunConfig& config, const std::string& word);
 // The command of --prepare, or an empty string.

@@ -314,6 +314,17 @@ std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count) {
   return pauses;
 }
 
+void PauseAimer::ChangeCommand(uint64_t seed, RunConfig command) {
+  earlier_ = std::make_shared<PauseAimer>(std::exchange(*this, PauseAimer(std::move(command))));
+  first_seed_ = seed;
+}
+
+RunConfig PauseAimer::CommandOf(uint64_t seed) const {
+  RunConfig config = seed < first_seed_ ? earlier_->config_ : config_;
+  config.seed = seed;
+  return config;
+}
+
 bool PauseAimer::NeedsCalibration(uint64_t seed) const {
   return seed % (FitsSnapshot(config_) ? kSeedsPerWholeRun : 2) != 1 && config_.late > Duration();
 }
@@ -322,7 +333,7 @@ uint64_t PauseAimer::seeds_per_start() const { return targets_ == nullptr ? 1 : 
 
 void PauseAimer::Calibrate(Trials* trials) {
   if (targets_ != nullptr || config_.late == Duration()) return;
-  const std::vector<PassedPoint> points = PointsOf(ConfigOf(kCalibrationSeed), trials);
+  const std::vector<PassedPoint> points = PointsOf(PauseAimer(config_).ConfigOf(kCalibrationSeed), trials);
   const uint64_t seeds = FitsSnapshot(config_) && !points.empty() ? SeedsPerStart(points) : 1;
   const RunnerProgress runner = seeds > 1 ? points.back().runner : RunnerProgress();
   PauseTargets targets = TargetsOf(points, runner.loads, MaxAimedLate(config_.late));
@@ -332,8 +343,8 @@ void PauseAimer::Calibrate(Trials* trials) {
 }
 
 RunConfig PauseAimer::ConfigOf(uint64_t seed) {
-  RunConfig config = config_;
-  config.seed = seed;
+  if (seed < first_seed_) return earlier_->ConfigOf(seed);
+  RunConfig config = CommandOf(seed);
   if (seed == kCalibrationSeed && config.late > Duration()) {
     config.has_aimed_pauses = true;
     config.overrides = {{std::string(kPauseKind), "*", 0, 0}, {std::string(kAimedSiteKind), "*", kCalibratedHits, 0}};

@@ -30,6 +30,11 @@ class PauseAimer {
  public:
   explicit PauseAimer(RunConfig config) : config_(std::move(config)) { config_.runner_start = {}; }
 
+  // The seeds from `seed` on are those of `command`, which differs in --late, and needs its own calibration.
+  void ChangeCommand(uint64_t seed, RunConfig command);
+  // The command of that seed, without the seed's overrides.
+  RunConfig CommandOf(uint64_t seed) const;
+
   bool NeedsCalibration(uint64_t seed) const;
   // Makes the calibration run in this process, once. `trials` is optional, and then has that run in its cache.
   // REQUIRES: a node takes aimed pauses, and this process has no other children.
@@ -42,6 +47,8 @@ class PauseAimer {
 
  private:
   RunConfig config_;
+  uint64_t first_seed_ = 0;
+  std::shared_ptr<PauseAimer> earlier_;  // for the seeds before `first_seed_`
   std::shared_ptr<const PauseTargets> targets_;
 };
 

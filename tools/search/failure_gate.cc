@@ -1,6 +1,7 @@
 #include "tools/search/failure_gate.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "sim/base/concat.h"
 
@@ -13,17 +14,24 @@ bool HasFailed(const RunSummary& run, const std::string& test) {
   return std::ranges::count(run.failed_tests.names, test) > 0;
 }
 
-std::string SignatureIn(const RunSummary& run, const std::string& test) {
-  const FailedTests& failed = run.failed_tests;
-  const auto index = static_cast<size_t>(std::ranges::find(failed.names, test) - failed.names.begin());
-  return index < failed.signatures.size() ? failed.signatures[index] : "";
+// `values` has one element for each failed test of the run.
+std::string OfTest(const RunSummary& run, const std::string& test, const std::vector<std::string>& values) {
+  const std::vector<std::string>& names = run.failed_tests.names;
+  const auto index = static_cast<size_t>(std::ranges::find(names, test) - names.begin());
+  return index < values.size() ? values[index] : "";
 }
 
 }  // namespace
 
+unsigned TextMatchesOf(const RunSummary& run, std::string_view message, std::string_view text) {
+  return (HasText(message, text) ? kTextInMessage : 0) | (run.failed_tests.has_wanted_text ? kTextInOutput : 0) |
+         (HasSimilarText(message, text) ? kSimilarMessage : 0) |
+         (run.failed_tests.has_similar_text ? kSimilarOutput : 0);
+}
+
 FailureGate FailureGate::Of(const RunSummary& run, const std::string& failed_test) {
   return {run.failure, HasFailed(run, failed_test) ? failed_test : "", run.at_end, false,
-          SignatureIn(run, failed_test)};
+          OfTest(run, failed_test, run.failed_tests.signatures)};
 }
 
 FailureMatch FailureGate::Match(const RunSummary& run) const {
@@ -34,7 +42,13 @@ FailureMatch FailureGate::Match(const RunSummary& run) const {
 }
 
 bool FailureGate::IsIn(const RunSummary& run) const {
-  if (!test.empty()) return HasFailed(run, test) && (message.empty() || message == SignatureIn(run, test));
+  const FailedTests& failed = run.failed_tests;
+  // Most runs of a search have no message for a failure without a test.
+  const unsigned needed = std::bit_floor(test.empty() ? matches & (kTextInOutput | kSimilarOutput) : matches);
+  if (needed != 0 && (TextMatchesOf(run, Concat(test, ": ", OfTest(run, test, failed.assertions)), text) & needed) == 0)
+    return false;
+  if (!test.empty())
+    return HasFailed(run, test) && (message.empty() || message == OfTest(run, test, failed.signatures));
   return Match(run) == FailureMatch::kSame && (run.at_end || !needs_final) && (!run.in_recovery || !needs_load);
 }
 

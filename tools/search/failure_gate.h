@@ -3,11 +3,17 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "absl/status/status.h"
 #include "tools/run/summary.h"
 
 namespace gyre {
+
+// The ways in which a failure can have the text of --match, as bits. A higher bit is a closer match.
+enum TextMatch : uint8_t { kSimilarOutput = 1, kSimilarMessage = 2, kTextInOutput = 4, kTextInMessage = 8 };
+// `message` begins with the test's name. REQUIRES: MarkWantedText has seen the run and `text`.
+unsigned TextMatchesOf(const RunSummary& run, std::string_view message, std::string_view text);
 
 struct FailureGate {
   // If `failed_test` is one of the run's failed tests, only that test and its message count.
@@ -26,6 +32,8 @@ struct FailureGate {
   bool is_edited = false;    // as for Compare; the runs have the saved operations
   std::string message = {};  // of `test`, as TestFailure::signature; an empty one matches any
   bool needs_load = false;   // it must show before the recovery check
+  std::string text = {};     // of --match
+  unsigned matches = 0;      // of `text`; a run must have the closest of them
 };
 
 // Checks the first run of a search. The error is "aborted" if a run that was `recorded` as a failure no longer fails

@@ -40,7 +40,7 @@ FailureClass ClassOf(const SortedFailure& sorted, const PauseCause& cause, std::
 }
 
 SortedFailure FailureSorter::Unsorted(const FailureGate& failure, const RunSummary& first) const {
-  SortedFailure sorted = {.config = aimer_.ConfigOf(first.seed), .run = first};
+  SortedFailure sorted = {.command = aimer_.CommandOf(first.seed), .config = aimer_.ConfigOf(first.seed), .run = first};
   for (const auto& [seed, run] : runs_) CountSeed(failure, run, &sorted.others);
   return sorted;
 }
@@ -73,10 +73,16 @@ std::optional<bool> FailureSorter::FailsWithShortPauses(const FailureGate& failu
   bool fails = false;
   trials_.RunEach(std::size(kPauseCaps), capped, {}, [&](size_t i, const Trial& trial) {
     if (!failure.IsIn(trial.summary)) return false;
-    *sorted = {FailureClass::kBug, capped(i), trial.summary, sorted->others, i + 1 < std::size(kPauseCaps)};
+    *sorted = {FailureClass::kBug, aimer_.CommandOf(run.seed),   capped(i), trial.summary,
+               sorted->others,     i + 1 < std::size(kPauseCaps)};
     return fails = true;
   });
   return fails || !trials_.stopped() ? std::optional(fails) : std::nullopt;
+}
+
+bool FailureSorter::NeedsLongPauses(const FailureGate& failure, const RunSummary& run) {
+  SortedFailure sorted;
+  return run.valid == Validity::kInvalid && FailsWithShortPauses(failure, run, &sorted) == false;
 }
 
 // Shorter pauses also change the random numbers, so a random failure can look like a stall.
@@ -103,7 +109,7 @@ SortedFailure FailureSorter::Sort(const FailureGate& failure, const RunSummary& 
   }
   size_t tries = 0;
   for (const auto& [seed, run] : runs_) {
-    if (!failure.IsIn(run) || tries++ >= kSeedsWithShortPauses) continue;
+    if (seed < first.seed || !failure.IsIn(run) || tries++ >= kSeedsWithShortPauses) continue;
     if (FailsWithShortPauses(failure, run, &sorted).value_or(true)) break;
     sorted.kind = FailureClass::kStall;
   }

@@ -27,8 +27,9 @@ inline constexpr Duration kMaxDelayOfBug = Milliseconds(10);
 
 struct SortedFailure {
   FailureClass kind = FailureClass::kUnsorted;
-  RunConfig config = {};  // the failing run with the shortest pauses so far
-  RunSummary run = {};    // its result
+  RunConfig command = {};  // as from PauseAimer::CommandOf
+  RunConfig config = {};   // the failing run with the shortest pauses so far
+  RunSummary run = {};     // its result
   OtherSeeds others = {};
   bool needs_only_order = false;  // it fails with pauses that only reorder threads
 };
@@ -44,6 +45,8 @@ class FailureSorter {
 
   // The failure as the search found it in `first`. Makes no run.
   SortedFailure Unsorted(const FailureGate& failure, const RunSummary& first) const;
+  // Whether the run loses the failure when its pauses are cut short. False if that is not known.
+  bool NeedsLongPauses(const FailureGate& failure, const RunSummary& run);
   // Failures of the same seed share their runs.
   SortedFailure Sort(const FailureGate& failure, const RunSummary& first);
 

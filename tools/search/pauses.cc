@@ -68,12 +68,12 @@ PauseCause WhatElseDecides(const RunConfig& config, const FailureGate& failure, 
     cause.kind = kRandomNumbers;
   } else if (!never_passes && trials->stopped()) {
     cause.kind = kUnfinished;
-  } else if (RealTimeRuns(config).Lack(failure)) {
-    cause.kind = kVirtualTime;
   } else if (others.has_pass || (!never_passes && passes_one(drawn, kSeedsOfAlways - 1))) {
     cause.kind = kPlainOrder;
+  } else if (!never_passes && trials->stopped()) {
+    cause.kind = kUnfinished;
   } else {
-    cause.kind = never_passes || !trials->stopped() ? kAlways : kUnfinished;
+    cause.kind = RealTimeRuns(config).Lack(failure) ? kVirtualTime : kAlways;
   }
   cause.seeds = std::max(seeds, others.failures);
   if (cause.kind == PauseCause::Kind::kPlainOrder) cause.machine = PropertyThatPasses(config, failure, trials);
@@ -93,7 +93,8 @@ std::vector<ThreadEvent> Watch(const RunConfig& config, const FailureGate& failu
   surroundings.interrupted = InterruptFlag();
   surroundings.watch = [&](const ThreadEvent& event) { events.push_back(event); };
   surroundings.varied = [&](const MachineEvent& event) { machine->push_back(event); };
-  const absl::StatusOr<RunResult> result = Run(config, surroundings);
+  absl::StatusOr<RunResult> result = Run(config, surroundings);
+  if (result.ok()) MarkWantedText(failure.text, &*result);
   if (!result.ok() || !failure.IsIn(Summarize(config, *result))) return {};
   // A thread that was paused inside a runtime is attributed to the line that it runs next.
   for (auto event = events.begin(); event != events.end(); ++event) {
@@ -210,9 +211,11 @@ std::optional<PauseCause> RemainingPauses(const Shrinker& shrinker, std::optiona
   return cause;
 }
 
-absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, OtherSeeds others, const std::string& test) {
+absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, OtherSeeds others,
+                                       const std::optional<FailureGate>& wanted) {
   const RunConfig config = shrinker->best();
-  if (const absl::Status status = shrinker->Begin(nullptr, test); !status.ok()) {
+  if (wanted.has_value()) trials->wanted_text = wanted->text;
+  if (const absl::Status status = shrinker->Begin(nullptr, wanted); !status.ok()) {
     return trials->failure().ok() && !Interrupted() ? PassingRunError() : status;
   }
   if (config.runner_start.loads > 0) {
@@ -231,13 +234,13 @@ absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, Other
   }
   if (!trials->failure().ok()) return trials->failure();
   const std::optional<FailureRates> reruns = fails_anyway ? std::nullopt : ShrinkAndTestPauses(shrinker, trials);
-  if (!fails_anyway) found.cause.pauses = RemainingPauses(*shrinker, reruns);
-  if (found.cause.pauses.has_value()) {
+  if (!fails_anyway) {
     found.smallest = PinnedResultOf(*shrinker);
-  } else if (EmptyPauseCause(config).is_of_cluster) {
-    return absl::NotFoundError("No pause explains the failure.");
-  } else if (reruns.has_value()) {
-    found.smallest = PinnedResultOf(*shrinker);
+    found.cause.pauses = RemainingPauses(*shrinker, reruns);
+  }
+  if (found.cause.pauses.has_value()) return found;
+  if (EmptyPauseCause(config).is_of_cluster) return absl::NotFoundError("No pause explains the failure.");
+  if (reruns.has_value()) {
     found.cause.pauses = EmptyPauseCause(config);
     found.cause.pauses->kind = PauseCause::Kind::kRandomNumbers;
     found.cause.pauses->reruns = reruns;

@@ -46,10 +46,11 @@ class RealTimeRuns {
   std::vector<RunSummary> runs_;
 };
 
-// `shrinker` uses `trials`. `test` is as in FailureGate::Of.
+// `shrinker` uses `trials`. `wanted` is as in Shrinker::Begin.
 // Returns FailedPrecondition if the run does not fail, and NotFound if a cluster's failure has another cause. If
 // `trials` stops, the result is the best so far.
-absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, OtherSeeds others, const std::string& test);
+absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, OtherSeeds others,
+                                       const std::optional<FailureGate>& wanted);
 
 // Whether gyre's line breakpoints, and not the program, make the run fail. A breakpoint without a pause must have no
 // effect. So this is true if the run fails without any pause, and passes once the breakpoints are left out too.

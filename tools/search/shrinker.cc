@@ -100,12 +100,13 @@ RunConfig WithoutUnusedPauses(RunConfig config, const Trial& trial) {
 
 }  // namespace
 
-absl::Status Shrinker::Begin(const RunSummary* recorded, const std::string& test) {
+absl::Status Shrinker::Begin(const RunSummary* recorded, const std::optional<FailureGate>& wanted) {
   absl::StatusOr<Trial> trial = trials_->RequiredWithScript(best_);
   if (!trial.ok()) return trial.status();
   if (absl::Status status = CheckSearchable(recorded, trial->summary, "shrink"); !status.ok()) return status;
+  if (wanted && !wanted->IsIn(trial->summary)) return absl::AbortedError("The run now fails differently.");
   given_ = best_;
-  failure_ = FailureGate::Of(trial->summary, test);
+  failure_ = wanted.value_or(FailureGate::Of(trial->summary));
   if (keeps_subject) failure_.failure.witness.clear();
   if (IsCertainAnomaly(failure_.failure.anomaly) && !HasUsersTest(best_)) failure_ = failure_.AtAnyTime();
   // The recovery check could take the place of the operations that stall a node, but a report must show them.

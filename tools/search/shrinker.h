@@ -46,8 +46,9 @@ class Shrinker {
   // `trials` is borrowed.
   Shrinker(RunConfig config, Trials* trials) : best_(std::move(config)), trials_(trials) {}
 
-  // Repeats the given run. The errors are those of CheckSearchable, and the machine's. `test` is as in FailureGate::Of.
-  absl::Status Begin(const RunSummary* recorded = nullptr, const std::string& test = "");
+  // Repeats the given run. The errors are those of CheckSearchable, and the machine's.
+  // `wanted` is the failure to keep. By default, that is the run's first failure.
+  absl::Status Begin(const RunSummary* recorded = nullptr, const std::optional<FailureGate>& wanted = std::nullopt);
   // Keeps the best run so far if time runs out. REQUIRES: Begin has succeeded.
   void Shrink();
   // The best run as it can be stored: with overrides instead of a tape, and with the given run's limits and checks.

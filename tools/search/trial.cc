@@ -155,6 +155,12 @@ Witness WitnessOf(const RunResult& result) {
   return best;
 }
 
+void MarkWantedText(std::string_view text, RunResult* result) {
+  if (text.empty()) return;
+  result->failed_tests.has_wanted_text = HasText(result->command_output, text);
+  result->failed_tests.has_similar_text = HasSimilarText(result->command_output, text);
+}
+
 std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, const TrialRequest& request) {
   const RunSurroundings given = surroundings;
   LineReport lines = request.lines == nullptr ? LineReport() : *request.lines;
@@ -187,10 +193,7 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   if (request.describe != nullptr) request.describe(config, "", &*result);
   Json::Array objects;
   for (const Anomaly& anomaly : result->anomalies) objects.push_back(ObjectOf(anomaly));
-  result->failed_tests.has_wanted_text =
-      !request.wanted_text.empty() && HasText(result->command_output, request.wanted_text);
-  result->failed_tests.has_similar_text =
-      !request.wanted_text.empty() && HasSimilarText(result->command_output, request.wanted_text);
+  MarkWantedText(request.wanted_text, &*result);
   RunSummary summary = Summarize(config, *result);
   // `gyre run` adds up the labels and assertions of its seeds. No search needs the rest.
   summary.coverage = {.pairs = {}, .faults = {}, .assertions = std::move(summary.coverage.assertions)};

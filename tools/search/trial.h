@@ -91,11 +91,13 @@ struct TrialRequest {
   Describer describe = nullptr;                          // gives the summary its `text` and `leak`
   std::function<Json(Trace recorded)> report = nullptr;  // REQUIRES: !wants_details
   const LineReport* lines = nullptr;                     // the reply has the lines that are new
-  std::string_view wanted_text = {};                     // for FailedTests::has_wanted_text
+  std::string_view wanted_text = {};                     // for MarkWantedText; Trials sets it
   TrialRunner run = nullptr;
   size_t number = 0;  // of the candidate
 };
 
+// Records whether the command's output has the text of --match, since a summary does not keep the output.
+void MarkWantedText(std::string_view text, RunResult* result);
 // Makes the run in this process, and returns the reply.
 std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, const TrialRequest& request);
 // `lines` gets the new lines, if the request asked for them.

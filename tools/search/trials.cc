@@ -130,6 +130,7 @@ void Trials::RunEach(size_t count, Make make, const TrialRequest& request, Recei
     surroundings.workload_program = open.at(number).program.get();
     TrialRequest numbered = request;
     numbered.number = number;
+    numbered.wanted_text = wanted_text;
     return RunTrial(open.at(number).config, surroundings, numbered);
   });
   const auto deliver = [&](size_t number, const Trial* trial) {
@@ -175,7 +176,8 @@ bool Trials::SaveStart(const RunConfig& config, const TrialRequest* request) {
   starts_->Remove(config);
   std::unique_ptr<SavedStart> start = std::make_unique<SavedStart>();
   start->always_ends_run = request == nullptr;
-  const TrialRequest wanted = request == nullptr ? TrialRequest() : *request;
+  TrialRequest wanted = request == nullptr ? TrialRequest() : *request;
+  wanted.wanted_text = wanted_text;
   Job job = {config, CacheKeyOf(config), TakeProgram(config, wanted)};
   const uint64_t runs = runs_ + (request == nullptr || cache_.contains(job.key) ? 0 : 1);  // as without snapshots
   RunSurroundings surroundings;

@@ -100,7 +100,7 @@ class Trials {
   std::function<void()> progress;  // called after each run, and once a second during a run
   Describer describe = nullptr;    // for Once and First
   LineReport* lines = nullptr;     // borrowed; First adds the report of each run
-  std::string wanted_text;         // for First, as in TrialRequest
+  std::string wanted_text;         // for all runs, as in TrialRequest
 
  private:
   struct Job;

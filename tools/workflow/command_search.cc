@@ -122,15 +122,10 @@ class CommandRuns {
  private:
   using Clock = std::chrono::steady_clock;
 
-  RunConfig WithSeed(uint64_t seed) const {
-    RunConfig config = config_;
-    config.seed = seed;
-    return config;
-  }
   double seconds() const { return std::chrono::duration<double>(Clock::now() - start_).count(); }
 
   void Count(const RunSummary& summary, ExitStatus status) {
-    const std::string again = ShellCommand(WithSeed(summary.seed));
+    const std::string again = ShellCommand(aimer_.CommandOf(summary.seed));
     const std::string sorted = suite_.TextOfSeed(summary.seed);
     report_.Add(
         {summary.seed, status, summary, sorted.empty() ? summary.text : sorted, again, again, "", false, kRules, {}});
@@ -216,15 +211,38 @@ class CommandRuns {
     return run->status;
   }
 
-  // Seed 1 has no pauses. Only other seeds show whether its failures are flaky, and those must not hide other tests.
-  bool EndsSearch(const RunSummary& run) {
+  // The failures that end a search with `run`, which is the latest.
+  std::vector<SuiteReport::Entry*> LastFailures(const RunSummary& run) {
     // The values of --match may still occur, unless so many seeds have had the same failure with others.
     constexpr uint64_t kSimilarSeeds = 3;
-    if (options_.keep_going) return false;
-    return std::ranges::any_of(suite_.Wanted(kSimilarSeeds), [&](const SuiteReport::Entry* each) {
-      return each->first.seed != kCalibrationSeed || each->first.valid != Validity::kInvalid ||
-             each->gate.IsAbsentFrom(run) || suite_.seeds() >= kSeedsOfAlways;
+    if (options_.keep_going) return {};
+    std::vector<SuiteReport::Entry*> failures = suite_.Wanted(kSimilarSeeds);
+    // Seed 1 has no pauses. Only other seeds show whether its failures are flaky, and those must not hide other tests.
+    std::erase_if(failures, [&](const SuiteReport::Entry* each) {
+      return each->needs_long_pauses ||
+             (each->first.seed == kCalibrationSeed && each->first.valid == Validity::kInvalid &&
+              !each->gate.IsAbsentFrom(run) && suite_.seeds() < kSeedsOfAlways);
     });
+    return failures;
+  }
+
+  // A long stall can break most tests that wait, so it is seldom the cause of a known flake. If the last failures need
+  // one, prints them, and gives the later seeds only short pauses.
+  bool SetsStallsAside(const std::map<uint64_t, RunSummary>& runs, Trials* trials) {
+    const auto& [seed, run] = *runs.rbegin();
+    const std::vector<SuiteReport::Entry*> failures = LastFailures(run);
+    FailureSorter sorter(&runs, &aimer_, trials);
+    const auto is_stall = [&](const SuiteReport::Entry* each) {
+      return sorter.NeedsLongPauses(each->gate, each->first);
+    };
+    if (failures.empty() || config_.late <= kMaxDelayOfBug || !std::ranges::all_of(failures, is_stall)) return false;
+    for (SuiteReport::Entry* each : failures) {
+      each->needs_long_pauses = true;
+      PrintList(Concat("Seed ", each->first.seed, " fails after a long pause: ", TextOf(*each), "\n"));
+    }
+    PrintList(Concat("Looking for a likelier failure, with pauses of up to ", LengthInWords(kMaxDelayOfBug), ".\n"));
+    aimer_.ChangeCommand(seed + 1, WithLate(config_, kMaxDelayOfBug));
+    return true;
   }
 
   // Runs the seeds in order, up to the first that ends the search. A running seed may finish after the time budget.
@@ -235,20 +253,29 @@ class CommandRuns {
     trials.describe = Describe;
     trials.lines = &lines_;
     trials.wanted_text = options_.match;
+    const auto is_late = [&] {
+      return Clock::now() - start_ >= std::chrono::nanoseconds(options_.search.time_budget.ns());
+    };
     const auto is_last = [&](const RunSummary& run) {
       const std::string news = suite_.Add(run);
-      if (EndsSearch(run)) return true;
+      if (!LastFailures(run).empty()) return true;
       if (!news.empty()) {
         progress.Clear();
         PrintList(news);
       }
       progress.Show(absl::StrFormat("%s, %.0f s", Counted(suite_.seeds(), "seed"), seconds()));
-      return is_out_of_time_ = Clock::now() - start_ >= std::chrono::nanoseconds(options_.search.time_budget.ns());
+      return is_out_of_time_ = is_late();
     };
     const uint64_t count = std::min(options_.seeds.last - options_.seeds.first, kBillion) + 1;
+    const uint64_t jobs = options_.search.pool.count();
     TriedSeeds tried =
-        TrySeeds({options_.seeds.first, count, !options_.has_seeds, may_share_, options_.search.pool.count(), is_last},
-                 &aimer_, &trials);
+        TrySeeds({options_.seeds.first, count, !options_.has_seeds, may_share_, jobs, is_last}, &aimer_, &trials);
+    progress.Clear();
+    const uint64_t done = tried.runs.size();
+    if (done < tried.planned && !trials.stopped() && !is_late() && SetsStallsAside(tried.runs, &trials)) {
+      const SeedRequest rest = {options_.seeds.first + done, tried.planned - done, false, may_share_, jobs, is_last};
+      tried.runs.merge(TrySeeds(rest, &aimer_, &trials).runs);
+    }
     is_out_of_time_ = is_out_of_time_ && suite_.seeds() < tried.planned;
     has_shared_ = trials.has_shared();
     if (!trials.failure().ok() && !Interrupted()) return trials.failure();
@@ -258,7 +285,7 @@ class CommandRuns {
   absl::StatusOr<ExitStatus> Search() {
     const absl::StatusOr<std::map<uint64_t, RunSummary>> runs = RunSeeds();
     if (!runs.ok()) return runs.status();
-    for (SuiteReport::Entry& each : suite_.entries()) each.command = ShellCommand(WithSeed(each.first.seed));
+    for (SuiteReport::Entry& each : suite_.entries()) each.command = ShellCommand(aimer_.CommandOf(each.first.seed));
     const RunSummary* leaky = nullptr;
     const bool accepts_all = std::ranges::all_of(*runs, [&](const auto& each) { return suite_.Accepts(each.second); });
     std::string unproven = accepts_all && suite_.passed() == 0 ? suite_.WhyUnproven() : "";
@@ -316,7 +343,8 @@ class CommandRuns {
   absl::StatusOr<ExitStatus> TellFailures(const std::map<uint64_t, RunSummary>& runs) {
     const double search_seconds = seconds();
     const std::vector<SuiteReport::Entry*> wanted = suite_.Wanted();
-    if (options_.keep_going || wanted.empty() || is_out_of_time_) {
+    const bool has_stall = std::ranges::any_of(wanted, &SuiteReport::Entry::needs_long_pauses);
+    if (options_.keep_going || wanted.empty() || is_out_of_time_ || has_stall) {
       PrintList(absl::StrFormat("Ran %s (%.1f s)%s.%s\n", Counted(suite_.seeds(), "seed"), search_seconds,
                                 is_out_of_time_ ? ", until --time-budget ran out" : "",
                                 wanted.empty() ? " No failure has the text of --match." : ""));
@@ -343,7 +371,7 @@ class CommandRuns {
           return ExitStatus::kUnknown;
         }
       }
-      if (!ExplainFailures(config_, failures, request_, console_)) status = ExitStatus::kNotReproduced;
+      if (!ExplainFailures(failures, request_, console_)) status = ExitStatus::kNotReproduced;
     }
     if (!wanted.empty() && (told == nullptr || options_.match.empty())) PrintList(suite_.FailedText(told));
     if (told != nullptr && !told->gate.test.empty())
@@ -376,11 +404,10 @@ class CommandRuns {
     }
     console_.Print(Concat(first.leak.empty() ? "Reproduce it:  " : "Run it again:  ", ShellCommand(config), "\n\n"));
     if (first.failed_tests.names.size() > 1 && !failure.entry->gate.test.empty()) {
-      console_.Print(EscapeForTerminal(Concat(failure.entry->gate.test, ": ", failure.entry->message)) + "\n");
+      console_.Print(TextOf(*failure.entry) + "\n");
     }
     std::fflush(console_.out);
-    const absl::Status printed =
-        PrintPauseCause(ExplainFailure(config_, failure, request_, console_), request_.store, console_);
+    const absl::Status printed = PrintPauseCause(ExplainFailure(failure, request_, console_), request_.store, console_);
     if (!printed.ok()) console_.Complain(printed);
     if (again->record.result.valid == Validity::kInvalid) failure.entry->first = again->record.result;
     if (failure.entry->kind == FailureClass::kAlways) {
@@ -394,7 +421,7 @@ class CommandRuns {
   const RunCommandOptions& options_;
   const Console& console_;
   const Clock::time_point start_ = Clock::now();
-  const PauseCauseRequest request_{options_.search, options_.place.store};
+  const PauseCauseRequest request_{.search = options_.search, .store = options_.place.store, .late = config_.late};
   PauseAimer aimer_{config_};
   const bool may_share_;  // seeds may continue from a snapshot
   bool has_shared_ = false;

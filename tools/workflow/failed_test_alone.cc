@@ -86,16 +86,15 @@ class TestAloneSearch {
  public:
   TestAloneSearch(const PauseCauseRequest& request, const Console& console) : request_(request), console_(console) {}
 
-  absl::StatusOr<StoredCause> Explain(const RunConfig& failing, const WholeRun& run, const RunConfig& alone,
-                                      const FailureGate& test) {
+  absl::StatusOr<StoredCause> Explain(const RunConfig& failing, const WholeRun& run, const RunConfig& alone) {
     const bool is_large = run.decisions > kMaxDecisionsOfWholeFirst;
-    std::optional<StoredCause> of_test = is_large ? ExplainAlone(alone, test) : std::nullopt;
+    std::optional<StoredCause> of_test = is_large ? ExplainAlone(alone) : std::nullopt;
     const absl::StatusOr<StoredCause> first =
         of_test.has_value() ? *of_test : FindPauseCause(failing, WithTime(is_large ? 1 : 2), console_);
     if (!first.ok()) return first;
     StoredCause best = *first;
     const bool is_hard = NeedsPauses(first) && (IsUnfinished(best) || best.pauses > kMaxReadablePauses);
-    if (is_hard && !is_large) of_test = ExplainAlone(alone, test);
+    if (is_hard && !is_large) of_test = ExplainAlone(alone);
     if (of_test.has_value() &&
         (is_large || of_test->pauses < best.pauses || (IsUnfinished(best) && !IsUnfinished(*of_test)))) {
       best = *std::move(of_test);
@@ -123,14 +122,15 @@ class TestAloneSearch {
     return request;
   }
 
-  std::optional<RunConfig> FindFailingSeed(const RunConfig& alone, const FailureGate& test) const {
+  std::optional<RunConfig> FindFailingSeed(const RunConfig& alone) const {
     StatusLine progress(console_);
     Trials trials(WithTime(2).search);
+    trials.wanted_text = request_.failure->text;
     trials.progress = [&] {
       progress.ShowOrLog(Concat("Running only the failed test: ", Counted(trials.runs(), "seed")));
     };
     PauseAimer aimer(alone);
-    const auto fails = [&](const RunSummary& run) { return test.IsIn(run); };
+    const auto fails = [&](const RunSummary& run) { return request_.failure->IsIn(run); };
     const TriedSeeds tried =
         TrySeeds({.count = kSeedsOfTestAlone, .jobs = request_.search.pool.count(), .is_last = fails}, &aimer, &trials);
     if (tried.runs.empty() || !fails(tried.runs.rbegin()->second)) return std::nullopt;
@@ -138,11 +138,10 @@ class TestAloneSearch {
   }
 
   // A test that fails alone without any pause depends on the other tests, which is not the failure to explain.
-  std::optional<StoredCause> ExplainAlone(const RunConfig& alone, const FailureGate& test) const {
-    const std::optional<RunConfig> failing = HasTime() ? FindFailingSeed(alone, test) : std::nullopt;
+  std::optional<StoredCause> ExplainAlone(const RunConfig& alone) const {
+    const std::optional<RunConfig> failing = HasTime() ? FindFailingSeed(alone) : std::nullopt;
     if (!failing.has_value()) return std::nullopt;
     PauseCauseRequest request = WithTime(1);
-    request.test = test.test;
     request.others = {.has_pass = true};
     absl::StatusOr<StoredCause> found = FindPauseCause(*failing, request, console_);
     if (!NeedsPauses(found)) return std::nullopt;
@@ -160,16 +159,12 @@ class TestAloneSearch {
 
 absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const RunConfig& failing, const RunSummary& run,
                                              const PauseCauseRequest& request, const Console& console) {
-  const FailedTests& failed = run.failed_tests;
-  // A run that hangs or crashes after a failed test has a failure that is not that test's.
-  const bool is_of_test = !request.test.empty() || (!failed.names.empty() && run.failure.anomaly == "command-failed");
-  if (!is_of_test || failed.runner.empty()) return FindPauseCause(failing, request, console);
-  const std::string& test = request.test.empty() ? failed.names[0] : request.test;
+  const std::string& test = request.failure->test;
+  if (test.empty() || run.failed_tests.runner.empty()) return FindPauseCause(failing, request, console);
   TestAloneSearch search(request, console);  // its time budget begins here
   const WholeRun whole = RunWhole(failing);
   const std::optional<RunConfig> alone = WithOnlyTest(command, whole.output, test);
-  return alone.has_value() ? search.Explain(failing, whole, *alone, FailureGate::Of(run, test))
-                           : FindPauseCause(failing, request, console);
+  return alone.has_value() ? search.Explain(failing, whole, *alone) : FindPauseCause(failing, request, console);
 }
 
 }  // namespace gyre

@@ -7,7 +7,8 @@
 namespace gyre {
 
 // Like FindPauseCause(failing), within the same time budget. The cause may be that of a run in which the same test
-// fails alone. `failing` is the `command` with a seed, and `failure` is its result. The digest is that of `failing`.
+// fails alone. `failing` is the `command` with a seed, and `run` is its result. The digest is that of `failing`.
+// REQUIRES: the request has a failure.
 absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const RunConfig& failing, const RunSummary& run,
                                              const PauseCauseRequest& request, const Console& console);
 

@@ -1,6 +1,7 @@
 #include "tools/workflow/pause_cause.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
@@ -67,9 +68,14 @@ absl::StatusOr<StoredCause> FindPauseCause(const RunConfig& config, const PauseC
         "Looking for the pause that triggers the failure: ", pauses == 0 ? "" : Concat(Counted(pauses, "pause"), "; "),
         Counted(trials.runs(), "run")));
   };
-  absl::StatusOr<FoundPauses> found = FindPauses(&shrinker, &trials, request.others, request.test);
+  absl::StatusOr<FoundPauses> found = FindPauses(&shrinker, &trials, request.others, request.failure);
   progress.Clear();
   if (!found.ok()) return found.status();
+  // A replay tests a fix with pauses of up to the stored --late.
+  if (RunConfig wider = found->smallest; std::exchange(wider.late, request.late) < request.late) {
+    const absl::StatusOr<Trial> trial = trials.Required(wider);
+    if (trial.ok() && shrinker.failure().IsIn(trial->summary)) found->smallest = wider;
+  }
   if (Interrupted()) return absl::CancelledError("Interrupted.");
   const absl::StatusOr<StoredRun> stored = StoreWithCause(request.store, &*found);
   const absl::StatusOr<std::string> run = DirectoryOf(stored);

@@ -15,7 +15,8 @@ struct PauseCauseRequest {
   SearchOptions search;
   std::string store;
   OtherSeeds others = {};
-  std::string test = {};  // the failed test to explain; empty: the run's first failure
+  std::optional<FailureGate> failure = {};  // to explain; by default the run's first failure
+  Duration late = {};                       // the user's --late, if the run may have a smaller one
 };
 
 struct StoredCause {

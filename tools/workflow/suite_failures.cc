@@ -24,6 +24,7 @@ std::vector<SuiteFailure> SortFailures(const std::vector<SuiteReport::Entry*>& e
   trials.progress = [&] {
     progress.ShowOrLog(Concat("Sorting ", Counted(entries.size(), "failure"), ": ", Counted(trials.runs(), "run")));
   };
+  if (!entries.empty()) trials.wanted_text = entries[0]->gate.text;
   FailureSorter sorter(&runs, aimer, &trials);
   std::vector<SuiteFailure> failures;
   for (SuiteReport::Entry* each : entries) {
@@ -34,17 +35,18 @@ std::vector<SuiteFailure> SortFailures(const std::vector<SuiteReport::Entry*>& e
   }
   // A run that hangs after a failed test has two failures. Its verdict is that of the hang.
   std::ranges::stable_sort(failures, {}, [](const SuiteFailure& each) {
-    return std::tuple(each.sorted.run.valid != Validity::kInvalid, each.sorted.kind, !each.entry->gate.test.empty());
+    return std::tuple(each.sorted.run.valid != Validity::kInvalid, each.sorted.config.late, each.sorted.kind,
+                      !each.entry->gate.test.empty());
   });
   return failures;
 }
 
-absl::StatusOr<StoredCause> ExplainFailure(const RunConfig& command, const SuiteFailure& failure,
-                                           PauseCauseRequest request, const Console& console) {
+absl::StatusOr<StoredCause> ExplainFailure(const SuiteFailure& failure, PauseCauseRequest request,
+                                           const Console& console) {
   const auto& [entry, sorted] = failure;
   request.others = sorted.others;
-  request.test = entry->gate.test;
-  absl::StatusOr<StoredCause> found = FindWhyTestFails(command, sorted.config, sorted.run, request, console);
+  request.failure = entry->gate;
+  absl::StatusOr<StoredCause> found = FindWhyTestFails(sorted.command, sorted.config, sorted.run, request, console);
   const bool differs = found.ok() ? found->digest != sorted.run.digest : IsPassingRun(found.status());
   if (differs && sorted.run.leak.empty()) {
     entry->kind = FailureClass::kUnsorted;
@@ -65,8 +67,8 @@ absl::StatusOr<StoredCause> ExplainFailure(const RunConfig& command, const Suite
   return found;
 }
 
-bool ExplainFailures(const RunConfig& command, const std::vector<SuiteFailure>& failures,
-                     const PauseCauseRequest& request, const Console& console) {
+bool ExplainFailures(const std::vector<SuiteFailure>& failures, const PauseCauseRequest& request,
+                     const Console& console) {
   const auto kind_of = [](const SuiteFailure& each) { return each.sorted.kind; };
   int64_t stalls = std::ranges::count(failures, FailureClass::kStall, kind_of);
   Duration time_for_stalls = request.search.time_budget;
@@ -81,7 +83,7 @@ bool ExplainFailures(const RunConfig& command, const std::vector<SuiteFailure>& 
     PauseCauseRequest own = request;
     if (is_stall) own.search.time_budget = time_for_stalls / stalls--;
     const Trials::Clock::time_point begun = Trials::Clock::now();
-    const absl::StatusOr<StoredCause> found = ExplainFailure(command, each, own, console);
+    const absl::StatusOr<StoredCause> found = ExplainFailure(each, own, console);
     if (is_stall)
       time_for_stalls = time_for_stalls - Duration(std::chrono::nanoseconds(Trials::Clock::now() - begun).count());
     const absl::Status status = found.ok() ? found->run.status() : found.status();

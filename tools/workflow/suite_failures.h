@@ -22,14 +22,13 @@ std::vector<SuiteFailure> SortFailures(const std::vector<SuiteReport::Entry*>& e
                                        const std::map<uint64_t, RunSummary>& runs, PauseAimer* aimer,
                                        const SearchOptions& search, const Console& console);
 
-// Finds the cause, and writes it to the entry. `command` has no seed. The error is "aborted" if the run does not
-// repeat.
-absl::StatusOr<StoredCause> ExplainFailure(const RunConfig& command, const SuiteFailure& failure,
-                                           PauseCauseRequest request, const Console& console);
+// Finds the cause, and writes it to the entry. The error is "aborted" if the run does not repeat.
+absl::StatusOr<StoredCause> ExplainFailure(const SuiteFailure& failure, PauseCauseRequest request,
+                                           const Console& console);
 
 // Each possible bug gets a time budget. The stalls share one, to find their margins. Returns false if a run does not
 // repeat.
-bool ExplainFailures(const RunConfig& command, const std::vector<SuiteFailure>& failures,
-                     const PauseCauseRequest& request, const Console& console);
+bool ExplainFailures(const std::vector<SuiteFailure>& failures, const PauseCauseRequest& request,
+                     const Console& console);
 
 }  // namespace gyre

@@ -50,6 +50,13 @@ start = time.monotonic()
 sum(range(3_000_000))
 print(3_000_000 // int((time.monotonic() - start) * 1000), "items per ms")
 """
+SLOWER_THREAD = """import os, threading
+listening = threading.Event()
+threading.Timer(0.0005, listening.set).start()
+sum(range(3_000_000))
+os.stat(".")
+assert listening.is_set()
+"""
 SURROUNDINGS = "import os, time\nprint('@', time.strftime('%H:%M', time.gmtime()), os.cpu_count(), os.getpid())\n"
 COMPILED = """const fs = require("fs"), folder = fs.mkdtempSync("/tmp/");
 for (const name of "abc") fs.writeFileSync(`${folder}/${name}`, "");
@@ -138,6 +145,10 @@ class Explanations(runs.RunsTestCase):
     def test_a_failure_that_needs_work_to_take_no_time_is_unknown(self):
         self.write("case.py", RATE)
         self.assertEqual(self.explain(*PYTHON, "case.py", status=2)[1]["kind"], "virtual-time")
+
+    def test_the_simulation_is_not_blamed_if_a_seed_passes(self):
+        self.write("case.py", SLOWER_THREAD)
+        self.assertEqual(self.explain(*PYTHON, "case.py")[1]["kind"], "plain-order")
 
     def test_a_failure_with_real_time_too_is_permanent(self):
         self.assertEqual(self.explain(*PYTHON, "-c", "assert False")[1]["kind"], "always")

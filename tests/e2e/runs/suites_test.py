@@ -3,6 +3,7 @@
 
 import os
 import platform
+import shlex
 import shutil
 import subprocess
 import unittest
@@ -153,6 +154,33 @@ fail 1 case1 "took $(od -An -N2 -tu2 /dev/urandom) ms"; fail 2 case2 "took 7.5 m
         self.gyre("save", "store/latest", "seeds/mail.json", "--regression", "--nearby", 0, status=0)
         self.build("mailer.c", "-DWAIT_MS=200")
         self.assertRegex(" ".join(self.gyre("replay", "--jobs", 1, "seeds").out.split()), "needs a delay of 2[01]0 ms")
+
+
+class OneFailure(SuiteCase):
+    def search(self, *words):
+        """Returns the search, and the output of the stored run."""
+        self.build("votes.c")
+        return self.gyre(*RUN, "--seeds", "1-60", *words, status=1), self.read("store/latest/node-logs/test.log")
+
+    @runs.long
+    def test_the_stored_run_has_the_text_of_match(self):
+        for text in "2 != 1", "message: 2 != 1", "0 != 1":
+            with self.subTest(text):
+                self.assertIn(text, self.search("--match", text, "--", "./suite", 20)[1])
+
+    def test_a_stall_is_printed_and_a_likelier_failure_is_explained(self):
+        done, stored = self.search("--", "./suite", 20)
+        self.assertRegex(done.out, r"^Seed \d+ fails after a long pause: votes: 0 != 1\n")
+        self.assertIn("2 != 1", stored)
+        self.assertEqual(self.classes(done), [("votes", "2 != 1", "bug")])
+        again = self.gyre("run", "--json", *shlex.split(done.json()["failures"][0]["command"])[2:], status=1)
+        self.assertEqual(again.json()["digest"], done.json()["digest"])
+
+    @runs.long
+    def test_a_stall_is_explained_if_no_other_seed_fails(self):
+        done, _ = self.search("--", "./suite", 0)
+        self.assertEqual((self.classes(done), done.json()["seeds_tried"]), ([("votes", "0 != 1", "stall")], 60))
+        self.assertRegex(done.out, r"needs a total delay of (59|60) ms")
 
 
 if __name__ == "__main__":

@@ -78,6 +78,21 @@ TEST_CASE("for one test of a suite, the other tests do not count") {
   CHECK_FALSE(gate.IsAbsentFrom(Failed("command-failed", "does not compile")));
 }
 
+TEST_CASE("a run has the failure of --match only if it has the text in the same way") {
+  RunSummary run = Failed("command-failed");
+  run.failed_tests = {.names = {"votes"}, .assertions = {"2 != 1"}, .signatures = {"# != #"}};
+  RunSummary other = run;
+  other.failed_tests.assertions = {"0 != 1"};
+  FailureGate gate = FailureGate::Of(run, "votes");
+  CHECK(gate.IsIn(other));
+  gate.text = "2 != 1";
+  gate.matches = TextMatchesOf(run, "votes: 2 != 1", gate.text);
+  other.failed_tests.has_wanted_text = true;  // another test printed it
+  CHECK((gate.IsIn(run) && !gate.IsIn(other) && !gate.IsAbsentFrom(other)));
+  gate.matches = kTextInOutput;
+  CHECK((!gate.IsIn(run) && gate.IsIn(other)));
+}
+
 TEST_CASE("a candidate runs once, in whatever order its overrides come") {
   Trials trials(JobOptions{.jobs = 1}, Trials::Clock::time_point::max());
   const auto make = [](size_t i) {

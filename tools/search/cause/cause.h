@@ -133,7 +133,7 @@ struct PauseCause {
     kRandomNumbers,  // it fails without any pause, and other seeds pass without any
     kPlainOrder,     // seeds pass only with pauses, or on another machine
     kAlways,         // no seed passed
-    kVirtualTime,    // the run passes if its computations take their real time
+    kVirtualTime,    // no seed passed, but the run passes if its computations take their real time
     kUnfinished,     // it fails without any pause, and time ran out before the cause was found
   };
   Kind kind = Kind::kPauses;

@@ -23,6 +23,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/test_output/test_failure.h"
+#include "workloads/commands.h"
 #include "workloads/registry.h"
 #include "workloads/repeated_test.h"
 
@@ -95,7 +96,7 @@ absl::Status KeepScripted(const Script& script, Templates* templates) {
 std::vector<TestCommand> CommandsOf(const Templates& templates, uint64_t seed, const std::set<Kind>& kinds) {
   std::vector<TestCommand> commands;
   if (templates.empty()) return commands;
-  const uint64_t chosen = Draw(seed, "template", 0).Below(templates.size());
+  const size_t chosen = TemplateOfSeed(seed, templates.size());
   for (const TestCommand& command : std::next(templates.begin(), static_cast<ptrdiff_t>(chosen))->second) {
     if (kinds.contains(command.kind)) commands.push_back(command);
   }

@@ -9,6 +9,7 @@
 #include "checkers/kafka/kafka.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "workloads/final_reads.h"
 #include "workloads/kafka_generator.h"
 #include "workloads/registry.h"
 
@@ -63,7 +64,7 @@ class KafkaClient : public Client {
     if (IsErrorReply(reply)) {
       Completion completion = ErrorCompletion(reply, op.value, op.f == Atom("assign"));
       completion.fault = std::move(fault);
-      return completion;
+      return WithPolled(std::move(completion));
     }
     table_->census->Count(node_, shape.request.type, fault.has_value());
     if (!fault.has_value()) fault = FindUnasked(shape, request, reply);
@@ -87,10 +88,16 @@ class KafkaClient : public Client {
   }
 
   ClientAction OnTimeout(const Op& op, const Json&) override {
-    return TimeoutCompletion(op.value, op.f == Atom("assign"));
+    return WithPolled(TimeoutCompletion(op.value, op.f == Atom("assign")));
   }
 
  private:
+  // The commit may have taken effect, and then no later poll need return the messages.
+  Completion WithPolled(Completion completion) const {
+    if (rpc_ == kCommit && completion.type == OpType::kInfo && !table_->parity_maelstrom) completion.value = polled_;
+    return completion;
+  }
+
   ClientAction Request(size_t rpc, Json::Object members) {
     rpc_ = rpc;
     Json::Object body{{"type", KafkaProtocol().rpcs[rpc].request.type}};
@@ -166,7 +173,7 @@ class KafkaClient : public Client {
 
   ClientAction Malformed(const Op& op, ReplyFault fault) const {
     fault.invalidates = fault.invalidates && !table_->parity_maelstrom;
-    return MalformedReply(op.value, node_, std::move(fault));
+    return WithPolled(MalformedReply(op.value, node_, std::move(fault)));
   }
 
   const std::shared_ptr<const KafkaClientTable> table_;
@@ -226,7 +233,11 @@ Workload MakeKafka(const WorkloadOptions& options) {
   parts.push_back(KafkaOperations("kafka", options.txn, highest));
   workload.generator = Any("any", std::move(parts));
   workload.final_generator = KafkaFinalPolls("final", kFinalPatience, highest);
-  if (options.parity_maelstrom) workload.final_generator = TimeLimit(kFinalPatience, std::move(workload.final_generator));
+  if (options.parity_maelstrom) {
+    workload.final_generator = TimeLimit(kFinalPatience, std::move(workload.final_generator));
+  } else {
+    workload.client.final_extra = TimeToReadEverything(options.mean_latency);
+  }
   workload.census = table->census;
   return workload;
 }

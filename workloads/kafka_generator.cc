@@ -12,6 +12,7 @@ namespace {
 
 constexpr Ratio kAssigns{1, 64};
 constexpr Ratio kWidened{1, 3};
+constexpr int kMaxUnknownPolls = 3;
 constexpr Duration kPollGap = Milliseconds(200);  // on average
 
 const Atom kAssign = "assign";
@@ -188,11 +189,14 @@ class FinalPollsGenerator : public Generator {
   }
 
   void Update(const GeneratorContext&, const Op& op, int32_t) override {
+    // One timeout may take longer than the patience.
+    if (op.type == OpType::kInfo && op.f == kPoll && ++unknown_polls_ < kMaxUnknownPolls) deadline_ = op.time + patience_;
     if (op.type != OpType::kOk) return;
     for (const auto& [key, offset] : PolledBy(op)) {
       const auto found = waiting_.find(key);
       if (found == waiting_.end() || offset <= found->second) continue;
       deadline_ = op.time + patience_;
+      unknown_polls_ = 0;
       found->second = offset;
       if (offset >= highest_->at(key)) waiting_.erase(found);
     }
@@ -208,6 +212,7 @@ class FinalPollsGenerator : public Generator {
   const std::shared_ptr<const KafkaHighest> highest_;
   KafkaHighest waiting_;  // the highest polled offset of each key whose end the polls have not reached
   std::optional<Instant> deadline_;
+  int unknown_polls_ = 0;  // since the last progress
   bool crashed_ = false;
   ProcessId assigned_{-1};  // the process that has all keys
   Instant next_poll_;

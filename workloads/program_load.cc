@@ -14,6 +14,7 @@
 #include "checkers/witness.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "workloads/final_reads.h"
 #include "workloads/program_check.h"
 #include "workloads/registry.h"
 #include "workloads/scripts.h"
@@ -391,9 +392,7 @@ Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& opt
       return fails.value_or(false) ? std::make_unique<FinalOperations>(final_ops) : nullptr;
     };
   }
-  // A final operation often reads everything, with a request for each item.
-  constexpr int64_t kFinalMessages = 1000;
-  workload.client.final_extra = std::min(options.mean_latency, Seconds(1)) * kFinalMessages;
+  workload.client.final_extra = TimeToReadEverything(options.mean_latency);
   workload.client.reusable = workload.client.must_recover = description.keeps_clients;
   workload.client.make = [load](const ClientContext& context) {
     return std::make_unique<ProgramClient>(load, context);

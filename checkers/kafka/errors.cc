@@ -181,6 +181,10 @@ class KafkaErrorFinder {
     }
   }
 
+  bool WasReturned(const KafkaMessage& message) const {
+    return message.polled_ok || (message.polled_info && parity_ == Parity::kOurs);
+  }
+
   // Of each key the messages up to the last one that was polled, which must all have been polled too.
   void LostWrites() {
     std::vector<int64_t> bound(kafka_.keys.size(), -1);
@@ -196,7 +200,7 @@ class KafkaErrorFinder {
       const KafkaMessage& message = kafka_.messages[entry.message];
       // Where it stands last: whichever copy is lost, it was not seen there.
       if (orders_.last_index[entry.message] != entry.index || int64_t{entry.index} > bound[message.key]) continue;
-      if (message.polled_ok || message.writer == History::kNone) continue;
+      if (WasReturned(message) || message.writer == History::kNone) continue;
       if (!orders_.committed[message.writer]) continue;
       Add(KafkaErrorKind::kLostWrite, {.key = message.key,
                                        .message = entry.message,
@@ -210,7 +214,7 @@ class KafkaErrorFinder {
     const std::vector<uint32_t> looks = LastLooks();
     for (uint32_t m = 0; m < kafka_.messages.size(); ++m) {
       const KafkaMessage& message = kafka_.messages[m];
-      if (!message.sent_ok || message.polled_ok) continue;
+      if (!message.sent_ok || WasReturned(message)) continue;
       const uint32_t look = looks[message.key];
       const bool looked_for = look != History::kNone && kafka_.ops[look].invoked > message.acknowledged;
       // A poll that returned any message may have had a full page, and the next poll would return more.

@@ -90,9 +90,10 @@ class KafkaHistoryReader {
         message.sent_fail = message.sent_fail || op.type == OpType::kFail;
       }
     }
-    if (op.type != OpType::kOk || op.f != KafkaF::kMessages) return;
+    if (op.type == OpType::kFail || op.f != KafkaF::kMessages) return;
+    const auto polled = op.type == OpType::kOk ? &KafkaMessage::polled_ok : &KafkaMessage::polled_info;
     for (const KafkaRun& run : out_.PollsOf(op)) {
-      for (const KafkaRecord& record : out_.RecordsOf(run)) out_.messages[record.message].polled_ok = true;
+      for (const KafkaRecord& record : out_.RecordsOf(run)) out_.messages[record.message].*polled = true;
     }
   }
 

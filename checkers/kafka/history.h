@@ -52,6 +52,7 @@ struct KafkaMessage {
   bool sent_ok = false;
   bool sent_fail = false;
   bool polled_ok = false;
+  bool polled_info = false;  // by an operation with an unknown outcome, which may have committed its offset
 };
 
 struct KafkaHistory {

@@ -208,13 +208,16 @@ std::set<TokenPlace> TrialMasks::SteadyPlaces() const {
   }
   const auto is_serial = [&](const Use& use) { return trial_.runs[use.run].mode == RunMode::kSerial; };
   const auto is_usual = [&](const auto& value) { return std::ranges::any_of(value.second, is_serial); };
-  std::erase_if(places, [&](const TokenPlace& name) { return std::ranges::count_if(places_.at(name).uses, is_usual) > 1; });
+  std::erase_if(places,
+                [&](const TokenPlace& name) { return std::ranges::count_if(places_.at(name).uses, is_usual) > 1; });
   return places;
 }
 
 // Both keys were last observed after the fault.
 void TrialMasks::LearnRestart(const KeyRun& before, const KeyRun& after) {
-  const auto at_first = [](const KeyRun& run) { return WithCalls(WithCalls({}, run.steps), run.observations[0].calls); };
+  const auto at_first = [](const KeyRun& run) {
+    return WithCalls(WithCalls({}, run.steps), run.observations[0].calls);
+  };
   const auto at_last = [](const KeyRun& run) { return WithCalls({}, run.observations.back().calls); };
   std::set<TokenPlace> candidates = SteadyPlaces();
   for (const auto& [gone, come] : ChangesOf(before, at_last(before), after, at_last(after))) {

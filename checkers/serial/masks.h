@@ -7,9 +7,9 @@
 // A duration can be the same in all serial runs, and longer in an overlap, just like an amount after a race. It counts
 // as a time only if it changes when the same serial run is slowed (workloads/serial/experiments.h).
 //
-// A term or the name of an instance is the same in all serial runs, until a restart. It is masked if a fault between two
-// serial runs gives it a value that it never had, and old keys then show that value too. Data that an operation wrote
-// does not pass that test: a new key gets the usual value again, and an old key keeps its value or loses it.
+// A term or the name of an instance is the same in all serial runs, until a restart. It is masked if a fault between
+// two serial runs gives it a value that it never had, and old keys then show that value too. Data that an operation
+// wrote does not pass that test: a new key gets the usual value again, and an old key keeps its value or loses it.
 //
 // A random id may be a hash of the time, such as an ETag. So it counts as shared only if requests at different times
 // share it.

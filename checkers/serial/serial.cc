@@ -85,7 +85,9 @@ void SerialJudge::Add(const SerialTrial& trial) {
 bool SerialJudge::IsAnomaly(const Mismatch& mismatch, const Findings& findings) const {
   std::set<std::string> unstable = unstable_;
   unstable.insert(findings.unstable.begin(), findings.unstable.end());
-  return mismatch.is_confirmed || !mismatch.IsDoubtful(unstable);
+  // Runs that are observed at the same moment agree in a field that all keys share, so they confirm nothing.
+  const bool is_shared = interference_.has_value() && mismatch.IsDoubtful(DifferentFieldsOf(*interference_));
+  return (mismatch.is_confirmed && !is_shared) || !mismatch.IsDoubtful(unstable);
 }
 
 std::vector<Anomaly> SerialJudge::Anomalies() const {

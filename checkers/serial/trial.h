@@ -39,7 +39,7 @@ enum class RunMode : char {
   kInterrupted = 'f',
   kAfterFaults = 'r',
   kAroundFault = 'e',  // serial, before or after a fault that interrupts nothing
-  kUntouched = 'u',  // only observed
+  kUntouched = 'u',    // only observed
   kUnchecked = 'w',
 };
 

@@ -79,7 +79,7 @@ class Episodes final : public FaultScheduler {
 
   const uint64_t seed_;
   EpisodeConfig config_;  // ConfineDamage narrows `allowed`
-  const Duration unit_;  // the typical length of a fault
+  const Duration unit_;   // the typical length of a fault
   const bool spares_majority_;
   const uint64_t warm_up_;  // operations that succeed before the first fault
   Draw draw_;

@@ -112,7 +112,8 @@ void AddDeadline(const SimulationResult& simulation, Anomaly* anomaly) {
   if (!simulation.converges || !simulation.final_wait.has_value() || IsCertain(*anomaly)) return;
   const bool was_repeated = simulation.repeats_final && anomaly->kind == "invariant-violated";
   const auto is_final = [&](int64_t position) {
-    return std::cmp_less(position, simulation.history.size()) && simulation.history[static_cast<size_t>(position)].final;
+    return std::cmp_less(position, simulation.history.size()) &&
+           simulation.history[static_cast<size_t>(position)].final;
   };
   if (!was_repeated && std::ranges::none_of(NamedOperations(anomaly->witness), is_final)) return;
   anomaly->witness.Set("deadline", Json::ObjectOf({{"option", was_repeated ? "recover-within" : "converge-within"},

@@ -1,8 +1,10 @@
 #include "tools/run/run_coverage.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_join.h"
@@ -16,31 +18,34 @@
 #include "tools/run/containers.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
+#include "workloads/commands.h"
 
 namespace gyre {
 namespace {
 
-// All test commands that the run could have chosen, by what became of them.
+// All test commands that the run could have chosen, by what became of them. Two templates may have files of one name.
 std::vector<CommandSeen> CommandsSeen(const RunConfig& config, const History& history) {
-  std::map<std::string, CommandSeen> seen;
   if (config.workload != kCommandsWorkload) return {};
+  std::map<std::string, std::set<std::string>> templates;  // with the names that the history has for their commands
   for (const NodeConfig& node : config.nodes) {
-    if (!node.container.has_value()) continue;
-    for (const std::string& path : node.container->test_commands) {
-      const std::string name = Concat(node.name, path.substr(path.rfind('/')));
-      seen[name].name = name;
-    }
+    for (const std::filesystem::path path : node.container ? node.container->test_commands : Texts())
+      templates[path.parent_path().filename().string() + "/"].insert(Concat(node.name, "/", path.filename().string()));
   }
+  std::map<std::string, bool> has_succeeded;
   for (const Op& op : history.ops()) {
-    const std::optional<CommandRun> run = ParseCommandRun(op);
-    const auto found = run.has_value() ? seen.find(Concat(run->node, "/", run->command)) : seen.end();
-    if (found == seen.end()) continue;
-    found->second.ran = true;
-    found->second.succeeded = found->second.succeeded || (op.type == OpType::kOk && run->status == 0);
+    if (const std::optional<CommandRun> run = ParseCommandRun(op))
+      has_succeeded[Concat(run->node, "/", run->command)] |= op.type == OpType::kOk && run->status == 0;
   }
   std::vector<CommandSeen> commands;
-  commands.reserve(seen.size());
-  for (auto& [name, command] : seen) commands.push_back(std::move(command));
+  for (size_t i = 0; const auto& [directory, names] : templates) {
+    const bool is_chosen = i++ == TemplateOfSeed(config.seed, templates.size());
+    for (const std::string& name : names) {
+      const bool ran = is_chosen && has_succeeded.contains(name);
+      commands.push_back(
+          {templates.size() == 1 ? name : Concat(name, " in ", directory), ran, ran && has_succeeded[name]});
+    }
+  }
+  std::ranges::sort(commands);
   return commands;
 }
 

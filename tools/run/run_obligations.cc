@@ -104,7 +104,7 @@ Obligations ObligationsOf(const RunConfig& config, const RunResult& result, int6
     }
   }
   if (std::ranges::any_of(result.nodes, &NodeReport::has_sanitizer))
-    list.push_back({"sanitizers", kMet, "No sanitizer wrote a report."});
+    list.push_back({"sanitizers", kMet, "No sanitizer wrote an unexpected report."});
   for (const RunFinding& finding : result.simulation.findings) {
     if (finding.invalidates || finding.casts_doubt) AddFinding(finding, &list);
   }

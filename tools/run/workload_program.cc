@@ -102,8 +102,7 @@ absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
     // A check may have kept state from an earlier call.
     const WorkloadDescription& description = program_->description();
     const bool is_first = &part == &simulation->history;
-    const bool is_stale =
-        is_first ? simulation->repeats_final : description.has_own_check() && !description.has_model;
+    const bool is_stale = is_first ? simulation->repeats_final : description.has_own_check() && !description.has_model;
     if (absl::Status status = is_stale ? program_->Restart() : absl::OkStatus(); !status.ok()) return status;
     check_options_.lacks_final = simulation->skips_final;
     return CheckWithProgram(*program_, part, check_options_);

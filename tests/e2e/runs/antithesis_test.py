@@ -48,6 +48,20 @@ class Sdk(StackTestCase):
         self.app(APPENDS, 'sleep(25); creat("/tmp/schema", 0644);' + report(SETUP), first="test -e /tmp/schema")
         self.sh(f"{TEST} --time-limit 3")
 
+    def test_a_sweep_needs_a_success_of_each_command_in_each_template(self):
+        self.image("app.tar", "app")
+        self.write("compose.yaml", "services:\n  app: {image: app, command: sleep 9999, volumes: ['./v1:/opt/antithesis/test/v1']}\n")
+        self.sh("mkdir -p v1/a v1/b")
+        self.write("v1/a/parallel_driver_check", "#!/bin/sh\nsleep 1\n", 0o755)
+        sweep = "gyre sweep --compose compose.yaml --images app.tar --time-limit 1 --setup-timeout 0 --seeds 1-4 --jobs 1"
+        self.write("v1/b/parallel_driver_check", "#!/bin/sh\nsleep 1\n", 0o755)
+        self.sh(sweep)
+        self.write("v1/b/parallel_driver_check", "#!/bin/sh\nsleep 9999\n", 0o755)
+        self.write("v1/b/anytime_look", "#!/bin/sh\nsleep 1\n", 0o755)
+        self.assertIn("No seed had a successful app/parallel_driver_check in b/", self.sh(sweep, status=2))
+        self.write("v1/eventually_check", "#!/bin/sh\nfalse\n", 0o755)
+        self.assertIn("is not in a template", self.sh(f"{sweep} 2>&1", status=254))
+
     def test_a_driver_finishes_its_final_check(self):
         driver = f"""#!/bin/sh
 say() {{ echo "$1" >> "$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"; }}

@@ -89,6 +89,9 @@ class Proof(runs.RunsTestCase):
     def test_a_term_may_change_in_a_restart(self):
         self.assertRegex(self.serial("prompt", 0), r"masked .*add\.instance, add\.term, look\.instance, look\.term")
 
+    def test_a_counter_of_all_keys_proves_nothing(self):
+        self.assertIn("look.revision", self.serial("counts-writes", 2))
+
     def test_data_must_not_change_in_a_restart(self):
         for behavior in "forgets", "inflates":
             with self.subTest(behavior):

@@ -105,8 +105,8 @@ class Naive {
         for (const Pair& p : list) writers_[Named(key, p.value)] = i;
       }
       for (const auto& [key, list] : ops_[i].polls) {
-        if (ops_[i].type != OpType::kOk) continue;
-        for (const Pair& p : list) polled_ok_.insert(Named(key, p.value));
+        if (ops_[i].type == OpType::kFail) continue;
+        for (const Pair& p : list) (ops_[i].type == OpType::kOk ? polled_ok_ : polled_info_).insert(Named(key, p.value));
       }
     }
     MakeLogs();
@@ -145,6 +145,10 @@ class Naive {
   }
 
   bool PolledOk(const std::string& key, const Json& value) const { return polled_ok_.count(Named(key, value)) > 0; }
+
+  bool MayBeCommitted(const std::string& key, const Json& value) const {
+    return parity_ == Parity::kOurs && polled_info_.contains(Named(key, value));
+  }
 
   static bool Contains(const Pairs& pairs, const std::string& key, const Json& value) {
     const std::vector<Pair>* list = Find(pairs, key);
@@ -310,7 +314,7 @@ class Naive {
         if (PolledOk(key, values[i])) bound = std::max(bound, first[i]);
       }
       for (size_t i = 0; i < values.size(); ++i) {
-        if (last[i] > bound || PolledOk(key, values[i])) continue;
+        if (last[i] > bound || PolledOk(key, values[i]) || MayBeCommitted(key, values[i])) continue;
         const NaiveOp* writer = Writer(key, values[i]);
         if (writer == nullptr || !MustHaveCommitted(*writer)) continue;
         Add("lost-write", {key, values[i], first[i], bound, int64_t{writer->position}});
@@ -397,6 +401,7 @@ class Naive {
     }
     for (const auto& [key, values] : sent) {
       for (const Json& value : values) {
+        if (MayBeCommitted(key, value)) continue;
         if (parity_ == Parity::kMaelstrom || LookedFor(key, value)) Add("unseen", {key, value});
       }
     }
@@ -587,7 +592,7 @@ class Naive {
   std::vector<NaiveOp> ops_;
   std::vector<uint32_t> pairs_;
   std::map<Message, size_t> writers_;  // the last
-  std::set<Message> polled_ok_, told_;
+  std::set<Message> polled_ok_, polled_info_, told_;
   std::map<std::string, Log> logs_;
   std::map<std::string, std::vector<Json>> by_index_;
   NaiveKafka result_;

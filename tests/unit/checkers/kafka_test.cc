@@ -467,6 +467,9 @@ const LookRow kLooks[] = {
     {"1:poll[['poll']] 1:ok[['poll',{'x':[]}]]", Validity::kInvalid, ""},
     {"1:assign['x'] 1:ok 1:poll[['poll']] 1:ok[['poll',{}]]", Validity::kInvalid, ""},
     {"1:subscribe['y','x'] 1:ok 1:poll[['poll']] 1:ok[['poll',{}]] 1:assign['y'] 1:ok", Validity::kInvalid, ""},
+    {"1:poll[['poll']] 1:info[['poll',{'x':[[1,2]]}]] 0:send[['send','x',3]] 0:ok[['send','x',[2,3]]] "
+     "2:poll[['poll']] 2:ok[['poll',{'x':[[2,3]]}]] 2:poll[['poll']] 2:ok[['poll',{'x':[]}]]",
+     Validity::kValid, ""},
     {"", Validity::kUnknown, "@message-acknowledged-not-polled"},
     {"0:send[['send','y',3]] 0:ok[['send','y',[0,3]]] 1:poll[['poll']] 1:info", Validity::kUnknown,
      "@messages-acknowledged-not-polled"},

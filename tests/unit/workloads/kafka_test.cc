@@ -126,11 +126,12 @@ TEST_CASE("polls go on after what was polled, once it is committed") {
        "sends {'type':'commit_offsets','offsets':{'a':9}}"},
       {"reply {'type':'commit_offsets_ok'}", "ok [['poll',{'a':[[0,1],[9,3],[5,2]],'b':null}]]"},
       {"poll [['poll']]", "sends {'type':'poll','offsets':{'a':10,'b':4}}"},
-      {"reply {'type':'poll_ok','msgs':{'b':[[4,1]],'a':[]}}", "sends {'type':'commit_offsets','offsets':{'b':4}}"},
-      {"timeout", "info [['poll']] error 'net-timeout'"}};
+      {"reply {'type':'poll_ok','msgs':{'b':[[4,1]],'a':[]}}", "sends {'type':'commit_offsets','offsets':{'b':4}}"}};
   for (const bool parity : {false, true}) {
     CAPTURE(parity);
     std::vector<Line> lines = kBefore;
+    lines.push_back({"timeout", parity ? "info [['poll']] error 'net-timeout'"
+                                       : "info [['poll',{'b':[[4,1]],'a':[]}]] error 'net-timeout'"});
     // Maelstrom's client has moved on, though nobody knows that it polled.
     lines.push_back({"poll [['poll']]", parity ? "sends {'type':'poll','offsets':{'a':10,'b':5}}"
                                                : "sends {'type':'poll','offsets':{'a':10,'b':4}}"});
@@ -216,7 +217,8 @@ TEST_CASE("replies that are not the answer to their request") {
     for (const bool parity : {false, true}) {
       Talk talk(parity);
       for (const char* words : row.before) talk.Do(words);
-      const std::string wanted = "info " + FromJson(row.op).Dump() + " exception malformed-reply fault " + row.kind;
+      const char* const value = row.before == kCommit && !parity ? "[['poll',{'a':[[1,1]]}]]" : row.op;
+      const std::string wanted = "info " + FromJson(value).Dump() + " exception malformed-reply fault " + row.kind;
       CHECK(talk.Do(std::string("reply ") + row.reply) == wanted);
       REQUIRE(talk.fault().has_value());
       const bool is_of_form = row.kind != std::string("unasked-key") && row.what != std::string("@type-poll-ok-not");

@@ -48,6 +48,8 @@ std::vector<std::string> FindTestCommands(const ContainerFiles& files, const std
   };
   for (const std::string& name : files.List(kTestFolder)) {
     const std::string folder = Concat(kTestFolder, "/", name);
+    if (IsCommandName(name) && files.List(folder).empty())
+      refuse(folder, Concat("is not in a template: move it to a directory such as ", kTestFolder, "/main."));
     for (const std::string& command : files.List(folder)) {
       const std::string path = Concat(folder, "/", command);
       const std::optional<std::string> found = files.Find(path);

@@ -55,7 +55,8 @@ def wallets(body: Json) -> Json:
     term = sum(key is None for key, _ in entries)
     own = [since for key, since in entries if key == body.get("key")]
     bonus = {"forgets": 10 if term == 1 else 0, "inflates": 10 * min(own, default=term)}.get(BEHAVIOR, 10)
-    return {"coins": len(own), "bonus": bonus, "term": term, "instance": f"app-{os.getpid()}-{term}"}
+    revision = len(entries) - term if BEHAVIOR == "counts-writes" else 0
+    return {"coins": len(own), "bonus": bonus, "term": term, "instance": f"app-{os.getpid()}-{term}", "revision": revision}
 
 
 def accepted_of(file: Any) -> list[Any]:

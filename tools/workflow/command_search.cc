@@ -235,7 +235,9 @@ class CommandRuns {
     const auto is_stall = [&](const SuiteReport::Entry* each) {
       return sorter.NeedsLongPauses(each->gate, each->first);
     };
-    if (failures.empty() || config_.late <= kMaxDelayOfBug || !std::ranges::all_of(failures, is_stall)) return false;
+    // --late does not bound the delays of containers.
+    const bool can_shorten = config_.late > kMaxDelayOfBug && !HasNode(config_, &NodeTraits::creates_containers);
+    if (failures.empty() || !can_shorten || !std::ranges::all_of(failures, is_stall)) return false;
     for (SuiteReport::Entry* each : failures) {
       each->needs_long_pauses = true;
       PrintList(Concat("Seed ", each->first.seed, " fails after a long pause: ", TextOf(*each), "\n"));

@@ -50,11 +50,12 @@ start = time.monotonic()
 sum(range(3_000_000))
 print(3_000_000 // int((time.monotonic() - start) * 1000), "items per ms")
 """
-SLOWER_THREAD = """import os, threading
+SLOWER_THREAD = """import lzma, threading, time
 listening = threading.Event()
-threading.Timer(0.0005, listening.set).start()
-sum(range(3_000_000))
-os.stat(".")
+threading.Thread(target=lambda: time.sleep(0.0005) or listening.set()).start()
+lzma.compress(bytes(range(256)) * 2000)
+with open("archive", "wb") as file:
+    file.write(b"x")
 assert listening.is_set()
 """
 SURROUNDINGS = "import os, time\nprint('@', time.strftime('%H:%M', time.gmtime()), os.cpu_count(), os.getpid())\n"
@@ -146,6 +147,7 @@ class Explanations(runs.RunsTestCase):
         self.write("case.py", RATE)
         self.assertEqual(self.explain(*PYTHON, "case.py", status=2)[1]["kind"], "virtual-time")
 
+    @runs.long
     def test_the_simulation_is_not_blamed_if_a_seed_passes(self):
         self.write("case.py", SLOWER_THREAD)
         self.assertEqual(self.explain(*PYTHON, "case.py")[1]["kind"], "plain-order")

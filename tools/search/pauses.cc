@@ -66,9 +66,7 @@ PauseCause WhatElseDecides(const RunConfig& config, const FailureGate& failure, 
   const bool never_passes = !others.has_pass && others.failures >= kSeedsOfAlways;
   if (!never_passes && passes_one(PlainRun(config), kSeedsWithoutPauses)) {
     cause.kind = kRandomNumbers;
-  } else if (!never_passes && trials->stopped()) {
-    cause.kind = kUnfinished;
-  } else if (others.has_pass || (!never_passes && passes_one(drawn, kSeedsOfAlways - 1))) {
+  } else if (!never_passes && !trials->stopped() && (others.has_pass || passes_one(drawn, kSeedsOfAlways - 1))) {
     cause.kind = kPlainOrder;
   } else if (!never_passes && trials->stopped()) {
     cause.kind = kUnfinished;

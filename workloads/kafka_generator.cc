@@ -190,7 +190,8 @@ class FinalPollsGenerator : public Generator {
 
   void Update(const GeneratorContext&, const Op& op, int32_t) override {
     // One timeout may take longer than the patience.
-    if (op.type == OpType::kInfo && op.f == kPoll && ++unknown_polls_ < kMaxUnknownPolls) deadline_ = op.time + patience_;
+    if (op.type == OpType::kInfo && op.f == kPoll && ++unknown_polls_ < kMaxUnknownPolls)
+      deadline_ = op.time + patience_;
     if (op.type != OpType::kOk) return;
     for (const auto& [key, offset] : PolledBy(op)) {
       const auto found = waiting_.find(key);

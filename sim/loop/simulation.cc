@@ -20,6 +20,7 @@
 #include "sim/loop/engine_link.h"
 #include "sim/loop/failure_watch.h"
 #include "sim/loop/fault_injector.h"
+#include "sim/loop/final_phase.h"
 #include "sim/loop/harness.h"
 #include "sim/loop/liveness.h"
 #include "sim/loop/node_names.h"
@@ -56,9 +57,6 @@ class Simulation {
       : config_(config),
         hooks_(hooks),
         opening_generator_(std::move(load.opening)),
-        final_generator_(std::move(load.final_generator)),
-        converges_(load.converges),
-        repeat_final_(std::move(load.repeat_final)),
         main_generator_(std::move(load.generator)),
         probes_(std::move(load.probes)),
         probe_plan_{.per_node = load.probes_per_node, .is_per_client = load.client.must_recover, .deadline = {}},
@@ -71,6 +69,7 @@ class Simulation {
                  hooks.decisions, &queue_, &transit_, &findings_),
         struck_(ProgramsIn(config)),
         faults_(&config, &struck_, &hooks, &queue_, &transit_, &packet_transit_, &servers_, &harness_, &clients_),
+        final_(&config, &load, &clients_, &faults_, &findings_),
         liveness_(&config, &struck_, &servers_, &harness_, &clients_.watch(), &faults_, &findings_),
         storm_(&servers_, &clients_.watch(), &faults_, &findings_) {
     harness_.OnStopFaults([this](Duration time, Instant now) {
@@ -98,8 +97,6 @@ class Simulation {
   bool CallHook(const std::function<absl::Status()>& hook, Instant now);
   void StartMain(Instant now);
   void OnClientsStep(Instant now);
-  void StartFinal(GeneratorPtr generator, Instant at);
-  bool RepeatFinal(Instant now);
   void CancelFinalPhase(Instant now);
   void AwaitTests(Instant now);
   void ContinueAwaiting(Instant now);
@@ -119,9 +116,6 @@ class Simulation {
   const SimulationConfig& config_;
   const SimulationHooks& hooks_;
   GeneratorPtr opening_generator_;
-  GeneratorPtr final_generator_;
-  const bool converges_;
-  const std::function<GeneratorPtr(const std::vector<Op>&)> repeat_final_;
   GeneratorPtr main_generator_;
   const std::shared_ptr<Generator> probes_;
   ProbePlan probe_plan_;
@@ -136,6 +130,7 @@ class Simulation {
   const int64_t driver_ =            // its index in that list
       config_.driver.empty() ? -1 : std::ranges::find(struck_, config_.driver) - struck_.begin();
   FaultInjector faults_;
+  FinalPhase final_;
   Liveness liveness_;
   StormWatch storm_;
   std::optional<EngineLink> engine_;
@@ -143,8 +138,6 @@ class Simulation {
 
   Phase phase_ = Phase::kInit;
   bool skips_final_ = false;
-  bool repeats_final_ = false;
-  std::optional<Duration> final_wait_;
   bool has_checked_recovery_ = false;
   std::optional<NetStats> net_before_probes_;
   AlarmId tests_alarm_ = queue_.MakeAlarm("tests", StepClients{});
@@ -360,32 +353,11 @@ void Simulation::OnClientsStep(Instant now) {
   if (!clients_.Step(now)) return;
   if (phase_ == Phase::kOpening) return StartMain(now);
   if (phase_ == Phase::kProbe) return CheckHealth(now);
-  if (phase_ == Phase::kFinal && RepeatFinal(now)) return;
-  const bool has_final = phase_ == Phase::kMain && final_generator_ != nullptr;
+  if (phase_ == Phase::kFinal && !skips_final_ && final_.Repeat(NodeId(static_cast<uint32_t>(driver_)), now)) return;
+  const bool has_final = phase_ == Phase::kMain && final_.is_pending();
   if (has_final && !findings_.has_crash()) return Enter(Phase::kRecovery, now);
   skips_final_ = skips_final_ || has_final;
   AwaitTests(now);
-}
-
-void Simulation::StartFinal(GeneratorPtr generator, Instant at) {
-  final_wait_ = at - *faults_.healed_at();
-  clients_.StartPhase(std::move(generator), at);
-}
-
-// Data that the final operations miss may only be late. Each repetition doubles the wait, and the last one begins at
-// the limit of the recovery check.
-bool Simulation::RepeatFinal(Instant now) {
-  if (!repeat_final_ || !config_.awaits_backoff || config_.recover_within == Duration() || skips_final_) return false;
-  GeneratorPtr again = repeat_final_(clients_.ops());
-  if (again == nullptr && repeats_final_) {
-    Json facts = Json::ObjectOf({{"what", kSlowConvergence}, {"seconds", final_wait_->ns() / Seconds(1).ns()}});
-    findings_.Add(NodeId(static_cast<uint32_t>(driver_)), {now, "", kSlowConvergence, std::move(facts), false});
-  }
-  if (again == nullptr || *final_wait_ >= config_.recover_within) return false;
-  repeats_final_ = true;
-  const Instant healed = *faults_.healed_at();
-  StartFinal(std::move(again), std::max(now, healed + std::min((now - healed) * 2, config_.recover_within)));
-  return true;
 }
 
 // Operations in flight still complete. The run goes on for a moment, so that logs show the consequences of the crash.
@@ -473,7 +445,6 @@ void Simulation::Enter(Phase phase, Instant now) {
   JournalRecord record;
   record.kind = JournalRecord::Kind::kPhase;
   record.time = now;
-  const bool has_faults = !faults_.plan().empty() || !faults_.Past().empty();
   switch (phase) {
     case Phase::kInit:
     case Phase::kSetup:
@@ -495,7 +466,7 @@ void Simulation::Enter(Phase phase, Instant now) {
     case Phase::kRecovery:
       record.text = "recovery";
       faults_.HealAll(now);
-      StartFinal(std::move(final_generator_), converges_ || has_faults ? faults_.ConvergedAt(now) : now);
+      final_.Start(now);
       break;
     case Phase::kFinal:
     case Phase::kAwaitTests:
@@ -583,9 +554,7 @@ SimulationResult Simulation::Result() {
   result.end = end_;
   result.reason = reason_;
   result.skips_final = skips_final_;
-  result.converges = converges_;
-  result.final_wait = final_wait_;
-  result.repeats_final = repeats_final_;
+  final_.AddTo(&result);
   if (config_.recover_within > Duration() && !config_.skips_recovery_check)
     result.has_checked_recovery = has_checked_recovery_;
   result.end_facts = std::move(end_facts_);

@@ -62,7 +62,8 @@ std::string Anomalies(const RunConfig& config, const RunResult& result, std::str
                            headline.empty() ? "" : Concat("  ", headline, "\n"), "  ",
                            Painted(PaintOf(result.valid), EscapeForTerminal(first.kind), colour), ": ",
                            Indented(TextOf(first, result.simulation.history, CheckOptionsOf(config))), "\n");
-  if (const std::string deadline = DeadlineInWords(first.witness); !deadline.empty()) out += Concat("  ", deadline, "\n");
+  if (const std::string deadline = DeadlineInWords(first.witness); !deadline.empty())
+    out += Concat("  ", deadline, "\n");
   std::map<std::string, size_t> counts;
   for (const Anomaly& anomaly : result.anomalies) ++counts[anomaly.kind];
   size_t others = 0;

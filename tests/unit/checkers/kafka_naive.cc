@@ -106,7 +106,8 @@ class Naive {
       }
       for (const auto& [key, list] : ops_[i].polls) {
         if (ops_[i].type == OpType::kFail) continue;
-        for (const Pair& p : list) (ops_[i].type == OpType::kOk ? polled_ok_ : polled_info_).insert(Named(key, p.value));
+        std::set<Message>& polled = ops_[i].type == OpType::kOk ? polled_ok_ : polled_info_;
+        for (const Pair& p : list) polled.insert(Named(key, p.value));
       }
     }
     MakeLogs();

@@ -63,7 +63,6 @@ class Cache(unittest.TestCase):
                 self.assertEqual(program.stat().st_mtime_ns, built)
                 (checkout / "answer.h").write_text(FILES["answer.h"].replace("42", "43"))
                 os.utime(checkout / "answer.h", (1e9, 1e9))
-                (checkout / "answer.cc").touch()
                 subprocess.run(["ninja", "-C", checkout / "build"], env=env, check=True)
                 self.assertEqual(subprocess.run([program], check=False).returncode, 43)
 

@@ -1,5 +1,7 @@
 #include "checkers/echo.h"
 
+#include <algorithm>
+
 #include "checkers/witness.h"
 #include "sim/history/errors.h"
 
@@ -15,10 +17,8 @@ Anomaly WrongEcho(const History& history, uint32_t invoke) {
                           {"error", completion.error}})};
 }
 
-// A correct node may be starting, or may limit its rate. The recovery check finds a node that stays unavailable.
-bool IsUnavailable(const Json& error, Parity parity) {
-  if (parity != Parity::kOurs || !error.is_array() || error.AsArray().empty()) return error == Json(kConnectionRefused);
-  return error.AsArray()[0] == Json("temporarily-unavailable");
+bool IsUnavailable(const Json& error) {
+  return error.is_array() && !error.AsArray().empty() && error.AsArray()[0] == Json("temporarily-unavailable");
 }
 
 }  // namespace
@@ -26,11 +26,15 @@ bool IsUnavailable(const Json& error, Parity parity) {
 Verdict CheckEcho(const History& history, const CheckOptions& options) {
   Verdict verdict;
   Json::Array errors;
+  // A correct node may be starting, or may limit its rate. The recovery check finds a node that stays unavailable.
+  const bool may_refuse =
+      options.parity == Parity::kOurs && std::ranges::contains(history.ops(), OpType::kOk, &Op::type);
   for (uint32_t i = 0; i < history.size(); ++i) {
     const Op& op = history[i];
     if (op.process == kNemesis || op.type != OpType::kInvoke || history.pair(i) == History::kNone) continue;
     const Op& completion = history[history.pair(i)];
-    if (completion.type == OpType::kInfo || IsUnavailable(completion.error, options.parity)) continue;
+    if (completion.type == OpType::kInfo || completion.error == Json(kConnectionRefused)) continue;
+    if (may_refuse && IsUnavailable(completion.error)) continue;
     if (op.f == Atom("echo")) ++verdict.answers;
     const Json* echo = completion.value.Find("echo");
     if (completion.type == OpType::kOk && (echo == nullptr ? op.value.is_null() : *echo == op.value)) continue;

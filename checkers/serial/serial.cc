@@ -42,9 +42,13 @@ std::optional<std::string> SerialJudge::WhyNothingWasCompared() const {
 bool SerialJudge::MayBeOfRestart(const SerialTrial& trial) const {
   TrialCheck check = Check(&trial);
   if (check.FirstSuspect() == nullptr) return false;
+  std::set<std::string> unstable = unstable_;
+  unstable.merge(check.UnstableFields(true));
+  const auto is_doubtful = [&](const Mismatch& each) { return each.IsDoubtful(unstable); };
   KnownValues known = known_;
   known.of_restarts.merge(check.masks().SteadyPlaces());
-  return TrialCheck(&trial, &options_, &known).FirstSuspect() == nullptr;
+  return !std::ranges::all_of(check.Mismatches(), is_doubtful) &&
+         std::ranges::all_of(TrialCheck(&trial, &options_, &known).Mismatches(), is_doubtful);
 }
 
 void SerialJudge::Add(const SerialTrial& trial) {

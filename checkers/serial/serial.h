@@ -21,7 +21,7 @@ class SerialJudge {
   // For a trial that has not been added. `trial` is borrowed.
   TrialCheck Check(const SerialTrial* trial) const { return {trial, &options_, &known_}; }
   void Add(const SerialTrial& trial);
-  // Whether the trial has suspect runs, and they differ only in values that a restart might change by design.
+  // Whether the trial has a certain mismatch, but only in values that a restart might change by design.
   bool MayBeOfRestart(const SerialTrial& trial) const;
 
   // The fields in which serial runs of the added trials differ.

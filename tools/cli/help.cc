@@ -54,8 +54,8 @@ std::string KindsOfFaults() {
     (nemesis.is_standard ? standard : others) +=
         Hanging(absl::StrFormat("  %-13s  ", nemesis.name), nemesis.effect) + "\n";
   }
-  return Concat("--nemesis standard injects the faults that any correct system should survive without an operator:\n\n",
-                standard, "\nAdd others by name, as in --nemesis standard,power:\n\n", others, "\n");
+  return Concat("Any correct system should survive --nemesis standard without an operator:\n", standard,
+                "\nAdd others by name, as in --nemesis standard,power:\n", others, "\n");
 }
 
 constexpr char kTestFileHelp[] = R"(gyre.toml in the current directory defines named tests. Its keys are the names

@@ -211,7 +211,8 @@ struct RunConfig {
   std::string loss_scope = Option(&loss_scope, "all",
                                   {.name = "loss-scope",
                                    .takes = "NAME",
-                                   .help = "all, or partitions: --p-loss spares the services that partitions spare",
+                                   .help = "all, or partitions: --p-loss spares the services that they spare "
+                                           "(default: all; partitions if a sweep draws the loss)",
                                    .page = HelpPage::kFaults,
                                    .choices = "all partitions",
                                    .role = OptionRole::kFault});

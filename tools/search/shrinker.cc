@@ -41,8 +41,12 @@ RunSize SizeOf(const RunConfig& config, const Trial& trial) {
   // A trial injects its own faults. The history has two entries for each beginning and each end.
   const auto of_trials =
       config.has_trials && trial.history ? std::ranges::count(trial.history->ops(), kNemesis, &Op::process) / 4 : 0;
-  const auto is_final_call = [](const Op& op) { return op.final && op.type == OpType::kInvoke; };
-  const auto fixed = trial.needs_final_phase ? std::ranges::count_if(trial.history->ops(), is_final_call) : 0;
+  // A final phase that must stay whole counts only with the operations that show the failure.
+  const auto is_fixed = [&](const Op& op) {
+    return op.final && op.type == OpType::kInvoke &&
+           !std::ranges::binary_search(trial.witness.operations, int64_t{op.index.value()});
+  };
+  const auto fixed = trial.needs_final_phase ? std::ranges::count_if(trial.history->ops(), is_fixed) : 0;
   return {.operations =
               config.has_trials ? CountStepsOfTrials(trial) : trial.summary.operations - static_cast<size_t>(fixed),
           .faults = static_cast<size_t>(std::ranges::count_if(config.faults, IsBeginning) + of_trials) +

@@ -181,7 +181,6 @@ std::string HeadOf(const Story& story, const Evidence& evidence, const HeadLimit
   }
   if (ShowsSummary(story) && !repeats_output)
     text += Concat(SummaryInMarkdown(Shortened(story.why, limits.sentence_columns)), "\n");
-  if (const std::string deadline = DeadlineInWords(story.witness); !deadline.empty()) text += deadline + "\n\n";
   if (story.cause.has_value() && !limits.is_short()) text += NeededFaultsInWords(*story.cause);
   if (story.experiments.window.has_value())
     text += Concat("**Window:** ", sentence(InWords(*story.experiments.window)));
@@ -196,6 +195,7 @@ std::string HeadOf(const Story& story, const Evidence& evidence, const HeadLimit
   }
   text += Concat("Workload ", config.workload, ", ", Counted(ServerNames(config.nodes).size(), "node"), ", seed ",
                  ToString(SeedOf(config)), ": ", story.kind, ".\n\n", MomentsInMarkdown(story));
+  if (const std::string deadline = DeadlineInWords(story.witness); !deadline.empty()) text += deadline + "\n\n";
   if (!story.faults_note.empty() && (!limits.is_short() || story.has_untested_items))
     text += Concat(story.faults_note, "\n\n");
   return text + BlocksInMarkdown(story.stacks, limits);

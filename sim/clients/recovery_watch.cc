@@ -73,6 +73,13 @@ bool RecoveryWatch::IsAvoidable(const Attempt& attempt, Habits* habits) {
 void RecoveryWatch::Add(const Attempt& attempt, std::optional<Instant> calm_since) {
   Kind& kind = kinds_[attempt.f];
   CountTurn(attempt, calm_since, &kind);
+  // An exception passes for a refusal only while its kind of operation has never worked (ClientThreads::AnswerOf).
+  if (attempt.answer == Answer::kServed && records_[{std::nullopt, std::nullopt, attempt.f}].served == 0) {
+    for (auto& [subject, record] : records_) {
+      const bool has_thrown = record.last.answer == Answer::kDeclined && !record.last.is_rejected;
+      if (subject.f == attempt.f && has_thrown) record.best = record.last.answer = Answer::kNone;
+    }
+  }
   const Answer answer = IsAvoidable(attempt, &kind.nodes[attempt.node]) ? Answer::kServed : attempt.answer;
   const auto add = [&](const ProbeSubject& subject) {
     Record& record = records_[subject];

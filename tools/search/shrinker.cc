@@ -41,14 +41,13 @@ RunSize SizeOf(const RunConfig& config, const Trial& trial) {
   // A trial injects its own faults. The history has two entries for each beginning and each end.
   const auto of_trials =
       config.has_trials && trial.history ? std::ranges::count(trial.history->ops(), kNemesis, &Op::process) / 4 : 0;
-  // A final phase that must stay whole counts only with the operations that show the failure.
-  const auto is_fixed = [&](const Op& op) {
-    return op.final && op.type == OpType::kInvoke &&
-           !std::ranges::binary_search(trial.witness.operations, int64_t{op.index.value()});
-  };
-  const auto fixed = trial.needs_final_phase ? std::ranges::count_if(trial.history->ops(), is_fixed) : 0;
-  return {.operations =
-              config.has_trials ? CountStepsOfTrials(trial) : trial.summary.operations - static_cast<size_t>(fixed),
+  // A final phase that must stay whole counts as the one operation that shows the failure, or as none.
+  const auto is_final_call = [](const Op& op) { return op.final && op.type == OpType::kInvoke; };
+  const auto fixed = trial.needs_final_phase ? std::ranges::count_if(trial.history->ops(), is_final_call) : 0;
+  const auto is_final = [&](int64_t at) { return (*trial.history)[static_cast<size_t>(at)].final; };
+  const size_t shown = fixed > 0 && std::ranges::any_of(trial.witness.operations, is_final) ? 1 : 0;
+  const size_t operations = trial.summary.operations - static_cast<size_t>(fixed) + shown;
+  return {.operations = config.has_trials ? CountStepsOfTrials(trial) : operations,
           .faults = static_cast<size_t>(std::ranges::count_if(config.faults, IsBeginning) + of_trials) +
                     (StartCrashOf(config).has_value() ? 1 : 0),
           .fault_acts = config.faults.size(),

@@ -26,7 +26,7 @@ endforeach
 # Together, these seeds draw each kind of run, habit and defect.
 twins_seeds = ','.join([
   '5008,5011,5036,5053,5058,5076,5082,5092,5097,5111,5116,5120,5121,5132,5136,5145,5152,5153,5163,5174',
-  '5187,5208,5211,5212,5214,5216,5220,5221,5223,5237,5245,5246,5272,5273,5277,5281,5285,5286,5289,5295,5297,5298'])
+  '5187,5208,5211,5212,5214,5216,5220,5221,5223,5237,5245,5246,5272,5273,5277,5281,5285,5286,5289,5295,5297,5298,9017'])
 foreach part, part_options : {'long': ['--seeds', twins_seeds, '--only', 'twin'], 'wide': ['--seeds', '1-300']}
   test('laws_twins_' + part, as_user, args: ['python3', files('twins.py'), part_options], env: runs_env, depends: gyre,
     suite: ['runs', part], timeout: 3600)

@@ -58,7 +58,7 @@ class Proof(runs.RunsTestCase):
 
     def assert_shrunk_failure_passes_after_its_fix(self, system, fix, *words):
         self.run_as(f"{system} loses", *words, status=1)
-        self.assertRegex(self.gyre("shrink", "--jobs", 1, "--time-budget", 100, status=1).out, r"\n[1-3] operations?, 0 faults")
+        self.assertRegex(self.gyre("shrink", "--jobs", 1, "--time-budget", 100, status=1).out, r"\n[2-4] operations?, 0 faults")
         saved = self.gyre("save", "--regression", "--nearby", 0, "store/latest", "seed.json", status=0)
         self.assertNotIn("saved as it was", saved.out)
         self.gyre("replay", "seed.json", status=1)

@@ -4,7 +4,7 @@
 
 namespace gyre {
 
-// Every commit that changes what a seed does raises it by one: digests, times, drawing, the models of network and disk.
-inline constexpr int kRules = 89;
+// Defined in sim/base/rules.cc, so that raising it recompiles one unit.
+extern const int kRules;
 
 }  // namespace gyre

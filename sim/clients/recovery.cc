@@ -1,6 +1,7 @@
 // Each node is probed, with one operation at a time, until it has answered or its time is over. The pauses grow with
 // the time that has passed, so a wait of minutes costs few operations. A workload draws its own operations, so a rare
-// kind may not come up: a subject that has not failed yet gets only a limited number of probes.
+// kind may not come up: a subject that has not failed yet gets only a limited number of probes. An operation may also
+// usually fail, so an unproven outage gets more probes when its time is over.
 #include "sim/clients/recovery.h"
 
 #include <algorithm>
@@ -81,11 +82,10 @@ class ProbeGenerator : public Generator {
   // Instant::Max() if the lane needs no more probes.
   Instant DueTimeOf(uint32_t index, const std::vector<Outage>& outages, const GeneratorContext& context) const {
     const Lane& lane = lanes_[index];
-    const bool is_established = std::ranges::any_of(outages, &Outage::is_established);
-    if (is_established && context.now >= plan_.deadline) return Instant::Max();
+    if (context.now >= plan_.deadline && std::ranges::any_of(outages, &Outage::is_proven)) return Instant::Max();
     bool is_untried = lane.probes == 0 || (plan_.follows_faults && lane.probes < plan_.per_node);
     // An operation may be waiting for one at another node, so a lasting outage concerns all lanes.
-    bool is_failing = is_established;
+    bool is_failing = std::ranges::any_of(outages, &Outage::is_established);
     for (const Outage& outage : outages) {
       const auto& [thread, node, f] = outage.subject;
       if (thread.value_or(index) != index || node.value_or(index % context.nodes) != index % context.nodes) continue;
@@ -175,7 +175,7 @@ std::vector<std::string> FaultsSince(const std::vector<Fault>& faults, Duration 
 
 RunFinding OutageFinding(const Outage& outage, const std::vector<std::string>& nodes, const RecoveryCheck& check) {
   const auto& [thread, node, f] = outage.subject;
-  const bool is_proven = outage.weight == Outage::Weight::kProven && outage.is_established();
+  const bool is_proven = outage.is_proven();
   const bool is_of_one_node = node.has_value() && nodes.size() > 1;
   const char* const what = !is_proven                                               ? "keeps-failing"
                            : outage.last_served == Instant() && !thread.has_value() ? "never-answers"

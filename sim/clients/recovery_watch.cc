@@ -9,7 +9,7 @@
 //     after it served other ones, and has never served arguments that it had refused with that error.
 //
 // Any other failure that depends on the data may still be correct, as with a shop that is sold out. It is an
-// unproven outage if the operation has never worked, or once it has lasted far longer than its earlier failures did.
+// unproven outage.
 #include "sim/clients/recovery_watch.h"
 
 #include <algorithm>
@@ -20,9 +20,6 @@
 
 namespace gyre {
 namespace {
-
-// An operation that succeeds once in n attempts fails 10 n times in a row in one of e^10 cases.
-constexpr uint64_t kUnluckyStreakFactor = 10;
 
 uint64_t HashOfError(const Json& error) {
   std::string text = error.Dump();
@@ -83,7 +80,6 @@ void RecoveryWatch::Add(const Attempt& attempt, std::optional<Instant> calm_sinc
   const Answer answer = IsAvoidable(attempt, &kind.nodes[attempt.node]) ? Answer::kServed : attempt.answer;
   const auto add = [&](const ProbeSubject& subject) {
     Record& record = records_[subject];
-    ++record.attempts;
     record.failures = answer == Answer::kServed ? 0 : record.failures + 1;
     record.served += attempt.answer == Answer::kServed ? 1 : 0;
     if (answer == Answer::kServed) record.last_served = std::max(record.last_served, attempt.invoked);
@@ -117,11 +113,7 @@ std::optional<Outage::Weight> RecoveryWatch::WeightOf(const ProbeSubject& subjec
   }
   if (record.best == Answer::kNone) return kProven;
   if (may_follow) return weight_if(kind != nullptr && kind->NodesWithTurns(1) > 0, kUntried);
-  if (record.best == Answer::kRefused) return record.served > 0 ? kProven : kUnproven;
-  const uint64_t earlier = record.attempts - record.failures;
-  const bool is_unusual = record.served > 0 ? record.failures * record.served >= kUnluckyStreakFactor * earlier
-                                            : !subject.node || record.failures >= kAttemptsOfUnluckyOperation;
-  return is_unusual ? kUnproven : kUntried;
+  return record.best == Answer::kRefused && record.served > 0 ? kProven : kUnproven;
 }
 
 Outage RecoveryWatch::OutageOf(const ProbeSubject& subject, const Record& record, Outage::Weight weight) const {

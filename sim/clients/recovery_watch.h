@@ -14,8 +14,6 @@ namespace gyre {
 
 // One or two failures may be bad luck, such as message loss or a transaction conflict.
 inline constexpr uint64_t kFewestFailedProbes = 5;
-// A user's operation may usually fail, so it takes this many attempts to raise a doubt about one that never succeeded.
-inline constexpr uint64_t kAttemptsOfUnluckyOperation = 50;
 
 // The operations of one kind, at one node or at all. With an empty `f`, all operations of a node or of a client.
 struct ProbeSubject {
@@ -41,6 +39,7 @@ struct Outage {
   Attempt last;           // that failed
 
   bool is_established() const { return weight != Weight::kUntried && attempts >= kFewestFailedProbes; }
+  bool is_proven() const { return weight == Weight::kProven && is_established(); }
 };
 
 class RecoveryWatch {
@@ -61,7 +60,6 @@ class RecoveryWatch {
  private:
   struct Record {
     uint64_t served = 0;
-    uint64_t attempts = 0;
     uint64_t failures = 0;  // since the last success
     uint64_t probes = 0;
     Answer best = Answer::kNone;  // of those probes

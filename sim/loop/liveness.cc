@@ -173,7 +173,7 @@ bool Liveness::IsCauseEvident(Instant now) {
   if (!check_start_.has_value()) check_start_ = now;
   if (now < next_examination_) return false;
   const std::vector<Outage> outages = ReportedOutages();
-  if (outages.empty() || !outages[0].is_established() || outages[0].weight != Outage::Weight::kProven) return false;
+  if (outages.empty() || !outages[0].is_proven()) return false;
   const Duration waited = now - *check_start_;
   const Duration first_wait = config_.recover_within / kEvidentShareOfLimit;
   next_examination_ = *check_start_ + (waited < first_wait ? first_wait : waited * 2);

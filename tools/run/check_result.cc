@@ -27,6 +27,8 @@
 namespace gyre {
 namespace {
 
+constexpr int64_t kAttemptsOfUnluckyOperation = 50;
+
 bool KeepsClients(std::string_view workload) {
   const WorkloadRow* row = FindWorkload(workload);
   WorkloadOptions options;
@@ -78,8 +80,7 @@ Verdict StatsOf(const RunConfig& config, const SimulationResult& simulation, con
     if (config.has_trials && std::ranges::any_of(history.ops(), is_refused)) return true;
     const auto is_attempt = [&](const Op& op) { return op.type == OpType::kInvoke && op.f.text() == f; };
     const auto is_saved = [&](const Op& op) { return !op.recovery && op.f.text() == f; };
-    const bool is_rare =
-        std::cmp_less(std::ranges::count_if(simulation.history.ops(), is_attempt), kAttemptsOfUnluckyOperation);
+    const bool is_rare = std::ranges::count_if(simulation.history.ops(), is_attempt) < kAttemptsOfUnluckyOperation;
     return (has_program && is_rare && !strict.contains(f)) || std::ranges::none_of(history.ops(), is_saved);
   });
   if (stats.anomalies.empty()) stats.valid = Validity::kValid;

@@ -1,0 +1,8 @@
+#include "sim/rules.h"
+
+namespace gyre {
+
+// Every commit that changes what a seed does raises it by one: digests, times, drawing, the models of network and disk.
+constinit const int kRules = 90;
+
+}  // namespace gyre

@@ -96,7 +96,7 @@ endif
 #   hot_test_code  unit tests that compute a lot
 #   cold_code      runs once for each command or each run; also the other unit tests
 #   tool_code      the same, in tools/run and above it
-#   guest_code     the programs of tests/programs/guests
+#   guest_code     the programs of tests/programs/guests; threaded_guest_code for those with <thread>
 optimization = get_option('optimization')
 cold_optimization = optimization
 if get_option('quick_build') and optimization in ['1', '2']
@@ -115,6 +115,7 @@ foreach name, how : {
   'cold': ['sim/base/precompiled.h', cold_optimization, []],
   'tool': ['tools/run/precompiled.h', cold_optimization, []],
   'guest': ['tests/programs/guests/guests.h', '0', []],
+  'threaded_guest': ['tests/programs/guests/threaded_guests.h', '0', []],
 }
   arguments = {'include_directories': root, 'override_options': ['optimization=' + how[1]], 'cpp_args': how[2]}
   if get_option('precompiled_headers') and has_system_absl and not meson.is_subproject()

@@ -287,9 +287,10 @@ guest_names += guest_arch_names
 guest_targets = []
 foreach name : guest_names
   source = (name in guest_arch_names ? host_arch / name : name) + '.cc'
+  code = import('fs').read(source).contains('<thread>') ? threaded_guest_code : guest_code
   guest_targets += executable(name, source, dependencies: threads,
-    kwargs: guest_code + {'include_directories': include_directories('.', host_arch),
-      'override_options': guest_code['override_options'] + separate_files})
+    kwargs: code + {'include_directories': include_directories('.', host_arch),
+      'override_options': code['override_options'] + separate_files})
 endforeach
 guest_dir = meson.current_build_dir()
 

@@ -189,7 +189,7 @@ std::string SweepReport::CoverageText() const {
   if (has_passed && paused_seeds_.has_value()) out += NoteOnPauses(*paused_seeds_, count_);
   if (const std::string covered = coverage_.Text(); !covered.empty()) out += Concat(covered, "\n");
   if (const std::string unseen = coverage_.Unseen(); !is_brief && count_ > 0 && !unseen.empty()) {
-    out += Concat("faults never injected: ", unseen, "\n");
+    out += Concat("faults that never took effect: ", unseen, "\n");
   }
   if (const std::string reply = coverage_.exercise().WarningOfKind(kMalformedReply); !has_passed && !reply.empty()) {
     out += Concat("Warning: ", reply, "\n");

@@ -361,8 +361,10 @@ class CommandRuns {
       };
       const int64_t passed = std::ranges::count_if(runs, passes_before);
       const bool fails = told->first.valid == Validity::kInvalid;
-      PrintList(absl::StrFormat("Seed %d %s%s (%.1f s).\n\n", told->first.seed,
+      const Duration late = aimer_.CommandOf(told->first.seed).late;
+      PrintList(absl::StrFormat("Seed %d %s%s%s (%.1f s).\n\n", told->first.seed,
                                 fails ? Painted(Paint::kInvalid, "fails", console_.colour) : "has no verdict",
+                                late == config_.late ? "" : Concat(" with --late ", late.ns() / Milliseconds(1).ns()),
                                 passed == 0 ? "" : Concat(", after ", passed, " that passed"), search_seconds));
       absl::StatusOr<ExitStatus> ended = TellFailure(failures[0]);
       if (!ended.ok() || *ended != ExitStatus::kValid) return ended;

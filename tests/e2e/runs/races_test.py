@@ -132,7 +132,8 @@ class RacesTestCase(runs.RunsTestCase):
         done = self.run_command(*command)
         self.assertRegex(" ".join(done.out.split()), rf"is paused for \S+ \S+ at {place}\b")
         Message("reproduced-digest-2").assert_in(self.gyre("replay", "--strict", status=1).out)
-        again = self.run_command("--seed", done.json()["seed"], "--doublecheck", *command).json()
+        seed = re.search(r"(?m)^Seed (\d+) fails(?: with (--late) (\d+))?(?:,| \()", done.out).groups()
+        again = self.run_command("--seed", *filter(None, seed), "--doublecheck", *command).json()
         self.assertEqual((again["digest"], again["doublecheck"], again["grade"]), (done.json()["digest"], "equal", "exact"))
         return done.out
 

@@ -171,6 +171,7 @@ class OneFailure(SuiteCase):
     def test_a_stall_is_printed_and_a_likelier_failure_is_explained(self):
         done, stored = self.search("--", "./suite", 20)
         self.assertRegex(done.out, r"^Seed \d+ fails after a long pause: votes: 0 != 1\n")
+        self.assertIn(f"\nSeed {done.json()['seed']} fails with --late 10, ", done.out)
         self.assertIn("2 != 1", stored)
         self.assertEqual(self.classes(done), [("votes", "2 != 1", "bug")])
         again = self.gyre("run", "--json", *shlex.split(done.json()["failures"][0]["command"])[2:], status=1)

@@ -61,6 +61,22 @@ RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller) {
   return WithPausesOnAllNodes(std::move(config));
 }
 
+// A program may name a node that is gone. The bug can hide that, but its fix would not. So the smaller cluster gets a
+// short load without faults, in which its programs must not fail in a new way.
+bool LacksNeededNode(Shrinker& shrinker) {
+  RunConfig control = WithoutPauseSchedule(shrinker.best());
+  control.script.reset();
+  control.overrides.clear();
+  control.faults.clear();
+  control.time_limit = shrinker.ready() + Seconds(1);
+  control.candidate = {.skips_recovery_check = true};
+  const RunSummary run = shrinker.Observe(control).summary;
+  const auto is_violated = [](const Obligation& each) {
+    return each.name == "processes" && each.state == Obligation::State::kViolated;
+  };
+  return std::ranges::any_of(run.obligations, is_violated) && run.failure.anomaly != shrinker.failure().failure.anomaly;
+}
+
 }  // namespace
 
 void RemoveNodes(Shrinker& shrinker) {
@@ -70,7 +86,7 @@ void RemoveNodes(Shrinker& shrinker) {
   if (has_program && (HasContainers(best.nodes) || !best.asked.empty())) return;
   // A user's test and the recovery check also fail if the system lacks a node that it needs.
   if (HasUsersTest(best) || shrinker.failure().failure.anomaly == kNoRecovery) return;
-  for (bool has_changed = true; has_changed;) {
+  for (;;) {
     const std::vector<std::string> names = ServerNames(best.nodes);
     std::vector<RunConfig> candidates;
     const bool is_symmetric = best.faults.empty() && shrinker.size().losses == 0 && !has_program;
@@ -89,8 +105,9 @@ void RemoveNodes(Shrinker& shrinker) {
     const bool needs_timeout = !has_program || shrinker.failure().failure.anomaly == "restart" || start == Seconds(1);
     for (RunConfig& each : candidates)
       each.init_timeout = std::min(best.init_timeout, needs_timeout ? best.init_timeout : start);
-    has_changed = shrinker.Try(candidates.size(), [&](size_t i) { return WithMovedClients(shrinker, candidates[i]); })
-                      .has_value();
+    const RunConfig larger = best;
+    if (!shrinker.Try(candidates.size(), [&](size_t i) { return WithMovedClients(shrinker, candidates[i]); })) return;
+    if (LacksNeededNode(shrinker)) return shrinker.Adopt(larger);
   }
 }
 

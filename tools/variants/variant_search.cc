@@ -64,10 +64,18 @@ std::vector<uint64_t> OrderOf(const SavedFailure& failure, size_t count) {
 }
 
 // A scenario has a few operations, which may give a checker nothing to check, and say nothing about availability.
-// Fresh seeds have the whole load, so their verdicts always count.
 bool IsTooShortToTell(const RunSummary& variant) {
   return variant.reason == ToString(EndReason::kCompleted) &&
          (variant.valid == Validity::kUnknown || variant.failure.anomaly == "availability");
+}
+
+// Faults can block the whole load of a seed, whatever the program does. The recovery check has then seen it work.
+bool HadTooLittleToCheck(const RunSummary& unknown) {
+  const auto is_met = [](const Obligation& each) {
+    return each.state == Obligation::State::kMet || each.name == "history" || each.name == "operations";
+  };
+  return std::ranges::contains(unknown.obligations, "nodes", &Obligation::name) &&
+         std::ranges::all_of(unknown.obligations, is_met);
 }
 
 // Applies what a passing run says about failures that its runner tolerates (TestList::tolerated).
@@ -105,6 +113,7 @@ class FailureSearch {
   void Conclude() {
     search_.was_short_of_time = is_cut_short_ || (!is_command_ && options_.has_fresh_seeds &&
                                                   search_.fresh < options_.count.value_or(needed_seeds_));
+    if (!search_.unknown.has_value() && search_.fresh_passed == 0) search_.unknown = blocked_;
     search_.not_exercised = WhyNotExercised();
     if (search_.doubt.empty()) search_.doubt = WhyWeak();
   }
@@ -241,8 +250,8 @@ class FailureSearch {
       witness_.Add(run.successes);
       CheckTolerated(saved_.identity, run.summary.failed_tests.tolerated, &search_);
       if (!search_.passing.has_value()) search_.passing = run;
-    } else if (!search_.unknown.has_value() && !options_.is_for_bisect) {
-      search_.unknown = run;
+    } else if (auto& first = HadTooLittleToCheck(run.summary) ? blocked_ : search_.unknown; !first.has_value()) {
+      if (!options_.is_for_bisect) first = run;
     }
   }
 
@@ -321,6 +330,8 @@ class FailureSearch {
   const std::shared_ptr<StartCache> starts_ = options_.may_share ? std::make_shared<StartCache>() : nullptr;
   VariantMaker maker_{&config_, &saved_};
   WitnessCheck witness_{saved_.identity, config_};
+  // The first run that had too little to check. It counts only if no fresh seed passes.
+  std::optional<VariantRun> blocked_;
   std::vector<VariantRun> plain_;  // variant 0 without waits, if it has run
   uint64_t passes_ = 0;            // of the last round
   std::string unreached_;          // as in VariantRun, from the last round

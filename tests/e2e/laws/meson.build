@@ -26,9 +26,13 @@ endforeach
 # Together, these seeds draw each kind of run, habit and defect.
 twins_seeds = ','.join([
   '5008,5011,5036,5053,5058,5076,5082,5092,5097,5111,5116,5120,5121,5132,5136,5145,5152,5153,5163,5174',
-  '5187,5208,5211,5212,5214,5216,5220,5221,5223,5237,5245,5246,5272,5273,5277,5281,5285,5286,5289,5295,5297,5298,9017'])
-foreach part, part_options : {'long': ['--seeds', twins_seeds, '--only', 'twin'], 'wide': ['--seeds', '1-300']}
+  '5187,5208,5211,5212,5214,5216,5220,5221,5223,5237,5245,5246,5272,5273,5277,5281,5285,5286,5289,5295,5297,5298',
+  '9017,10062'])
+foreach part, part_options : {'long': ['--seeds', twins_seeds], 'wide': ['--seeds', '1-300', '--shrink']}
   test('laws_twins_' + part, as_user, args: ['python3', files('twins.py'), part_options], env: runs_env, depends: gyre,
     suite: ['runs', part], timeout: 3600)
 endforeach
+# 12047 names a node that shrinking could remove. Faults block the load of a fresh seed of 12055.
+test('laws_twins_shrunk', as_user, env: runs_env, depends: gyre, suite: ['runs', 'long'], timeout: 3600,
+  args: ['python3', files('twins.py'), '--seeds', '12016,12047,12055,12056', '--only', 'twin', '--shrink', '--strict'])
 test('laws_twins_coverage', find_program('python3'), args: [files('twins.py'), '--check-coverage', '--seeds', twins_seeds])

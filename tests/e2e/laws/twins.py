@@ -144,6 +144,7 @@ def main() -> int:
     parser.add_argument("--jobs", type=int, default=1, metavar="N", help="parallel runs (1)")
     parser.add_argument("--only", choices=("correct", "twin"), help="run only this system of each seed")
     parser.add_argument("--shrink", action="store_true", help="also replay each shrunk failure on the correct system")
+    parser.add_argument("--strict", action="store_true", help="also fail if a correct system or a seed file is unknown")
     parser.add_argument("--keep", action="store_true", help="keep each project, with its run.sh, output and store")
     parser.add_argument("--verbose", action="store_true", help="print each run when it ends")
     parser.add_argument("--list", action="store_true", help="only print the twins")
@@ -176,7 +177,7 @@ def main() -> int:
     print_summary(outcomes)
     if options.keep:
         print(f"The projects are in {scratch}")
-    return int(any(outcome.complaint in FAILURES for outcome in outcomes))
+    return int(any(outcome.complaint if options.strict else outcome.complaint in FAILURES for outcome in outcomes))
 
 
 if __name__ == "__main__":

@@ -14,4 +14,4 @@ subdir('init')
 subdir('voidstar')
 subdir('host')
 subdir('services')
-sim = loop
+sim = declare_dependency(dependencies: loop, link_with: static_library('rules', 'rules.cc', include_directories: root))

@@ -4,7 +4,7 @@
 
 namespace gyre {
 
-// Defined in sim/base/rules.cc, so that raising it recompiles one unit.
+// Defined in rules.cc, so that raising it recompiles one unit.
 extern const int kRules;
 
 }  // namespace gyre

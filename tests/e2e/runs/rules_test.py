@@ -11,7 +11,7 @@ from pathlib import Path
 import runs
 
 PINNED = Path(__file__).with_name("rules.json")
-RULES = int(re.search(r"kRules = (\d+)", (Path(__file__).resolve().parents[3] / "sim/base/rules.cc").read_text())[1])
+RULES = int(re.search(r"kRules = (\d+)", (Path(__file__).resolve().parents[3] / "sim/rules.cc").read_text())[1])
 WRITE = "--write" in sys.argv
 # The node never reads the clock, so the digests are the same with every compiler and C library.
 COMMON = ("--node-count", 3, "--rate", 20, "--time-limit", 10, "--latency", 10, "--latency-dist", "exponential",
@@ -33,7 +33,7 @@ class Rules(runs.RunsTestCase):
             pinned = {"rules": RULES, "digests": digests}
             PINNED.write_text(json.dumps(pinned, indent=2) + os.linesep)
         self.assertEqual(pinned["rules"], RULES, "kRules was raised: run tests/e2e/runs/rules_test.py --write")
-        self.assertEqual(digests, pinned["digests"], "these runs changed: raise kRules in sim/base/rules.cc")
+        self.assertEqual(digests, pinned["digests"], "these runs changed: raise kRules in sim/rules.cc")
 
 
 if __name__ == "__main__":

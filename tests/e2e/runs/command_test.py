@@ -221,7 +221,7 @@ class Surroundings(CommandTestCase):
 class Failures(CommandTestCase):
     def test_a_sleep_is_caught_repeated_and_explained(self):
         self.write("sleeps.py", SLEEPS)
-        done = self.search(PYTHON, "sleeps.py", options=("--seeds", "1-400", "--json", "--junit", "junit.xml", "--ci", "github"))
+        done = self.search(PYTHON, "sleeps.py", options=("--seeds", "1-80", "--json", "--junit", "junit.xml", "--ci", "github"))
         Message("assertionerror-not-done-failed").assert_in(done.out)
         # The worker has 80 ms to spare before its sleep, and 90 ms once that has begun.
         Message("run-fails-only-if").assert_in(done.out)

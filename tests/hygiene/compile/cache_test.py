@@ -16,7 +16,8 @@ PROJECT = (REAL[:REAL.index("absl = [")] + "has_system_absl = true\n"
            + "executable('answer', 'answer.cc', 'other.cc', kwargs: hot_code)\n")
 FILES = {"meson.build": PROJECT, "answer.cc": '#include "answer.h"\nint main() { return kAnswer; }\n', "other.cc": "",
          "answer.h": "#pragma once\nconstexpr int kAnswer = 42;\n", "sim/base/precompiled.h": '#include "answer.h"\n',
-         "sim/host/precompiled.h": "", "tools/run/precompiled.h": "", "tests/programs/guests/guests.h": ""}
+         "sim/host/precompiled.h": "", "tools/run/precompiled.h": "", "tests/programs/guests/guests.h": "",
+         "tests/programs/guests/threaded_guests.h": ""}
 
 
 class Cache(unittest.TestCase):

@@ -69,7 +69,8 @@ bool LacksNeededNode(Shrinker& shrinker) {
   control.overrides.clear();
   control.faults.clear();
   control.time_limit = shrinker.ready() + Seconds(1);
-  control.candidate = {.skips_recovery_check = true};
+  control.candidate = {};
+  control.candidate.skips_recovery_check = true;
   const RunSummary run = shrinker.Observe(control).summary;
   const auto is_violated = [](const Obligation& each) {
     return each.name == "processes" && each.state == Obligation::State::kViolated;

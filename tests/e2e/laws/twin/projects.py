@@ -37,8 +37,8 @@ def prepare(template: Path) -> None:
 
 def compose_file(plan: Plan) -> str:
     """The containers borrow this machine's Python. Each start walks its mounts, so all of /usr would be slow."""
-    needed = ["/usr/bin", *Path("/usr/lib").glob("python3.*"), *Path("/lib").glob("*-linux-gnu"), "/lib64"]
-    mounts = [f"{path}:{path}:ro" for path in needed if Path(path).exists()]
+    needed = [Path("/usr/bin"), *Path("/usr/lib").glob("python3.*"), *Path("/lib").glob("*-linux-gnu"), Path("/lib64")]
+    mounts = [f"{path}:{path}:ro" for path in needed if path.exists()]
     service = {"image": "busybox:1", "command": ["/app/server"], "working_dir": "/root", "volumes": [".:/app", *mounts],
                "restart": "always" if "is-supervised" in plan.habits else "no"}
     return json.dumps({"name": "twin", "services": {name: {**service, "environment": {"GYRE_NODE": name}}

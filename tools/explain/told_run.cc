@@ -115,16 +115,17 @@ bool IsUsersOwn(const Story& story) {
   return story.kind == "assertion" || story.kind == "command-failed" || story.kind == "invariant-violated";
 }
 
-// The name of a file that lost writes often explains the failure, and so does a crash in the first start. With many
-// losses, none stands out.
+// The name of a file that lost writes or was damaged often explains the failure, and so does a crash in the first
+// start. With many losses, none stands out.
 void AddLostWrites(const std::vector<RunFinding>& findings, Story* story) {
   constexpr size_t kMaxLosses = 2;
   if (story->moments.empty() || (story->cause.has_value() && story->cause->blame.has_value())) return;
   std::vector<Moment> losses;
   for (const RunFinding& finding : findings) {
-    if (finding.kind != "power" && finding.kind != "start-crash") continue;
+    const bool is_flip = finding.facts.Find("bit") != nullptr;  // its sentence names the node last
+    if (finding.kind != "power" && finding.kind != "start-crash" && !is_flip) continue;
     if (finding.time > story->moments.back().time) continue;
-    const std::string text = Concat(finding.node, " ", DeedInWords(finding));
+    const std::string text = Concat(is_flip ? "" : finding.node + " ", DeedInWords(finding));
     losses.push_back({finding.time, Moment::Kind::kFault, AsSentence(Shortened(EscapeForTerminal(text), 200))});
   }
   for (size_t i = 0; i < losses.size() && losses.size() <= kMaxLosses; ++i) {

@@ -90,7 +90,7 @@ absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words,
     words->notes.emplace_back(
         "The workload has no model, check or checker. A run fails only by a crash, an assertion or a failed recovery.");
   } else if (!description.final_ops.empty() && !description.checks_final && !description.checks &&
-             !description.has_model && !description.checks_events) {
+             !description.has_model && !description.checks_events && description.checker.empty()) {
     words->notes.emplace_back("The workload has final operations, but no final check. Check that method's name.");
   }
   return absl::OkStatus();

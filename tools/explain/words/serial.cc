@@ -70,6 +70,8 @@ void AddPartialOperation(Facts& facts, AnomalyWords* words) {
                  Concat("After a fault, ", call,
                         may_be_absent ? " is neither whole nor absent" : " has succeeded with another effect"),
                  words);
+  // The loss of an acknowledged operation is never harmless.
+  if (may_be_absent) words->how += " If that is harmless, add the operation to the checker option \"exempt\".";
 }
 
 void AddDifferenceAfterFaults(Facts& facts, AnomalyWords* words) {
@@ -104,8 +106,7 @@ constexpr AnomalyRow kSerialAnomalies[] = {
      "checker option \"ignore\"",
      AddInterference},
     {"no-serial-order", "", "", AddNoSerialOrder},
-    {"partial-operation", "", " If that is harmless, add the operation to the checker option \"exempt\".",
-     AddPartialOperation},
+    {"partial-operation", "", "", AddPartialOperation},
     {"serial-runs-differ", "", " If that is harmless, add the field to the checker option \"ignore\".",
      AddSerialDifference},
     {"unconfirmed-difference", "",

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What programs with an Antithesis SDK rely on: libvoidstar.so, the setup signal, and time for a final check."""
 
+import os
 import re
 import subprocess
 import unittest
@@ -59,7 +60,10 @@ class Sdk(StackTestCase):
         self.write("v1/b/parallel_driver_check", "#!/bin/sh\nsleep 9999\n", 0o755)
         self.write("v1/b/anytime_look", "#!/bin/sh\nsleep 1\n", 0o755)
         self.assertIn("No seed had a successful app/parallel_driver_check in b/", self.sh(sweep, status=2))
-        self.write("v1/eventually_check", "#!/bin/sh\nfalse\n", 0o755)
+        os.mkdir(self.path("v1/b/checks"))
+        self.write("v1/b/checks/eventually_check", "#!/bin/sh\nfalse\n", 0o755)
+        self.assertIn("is in a subdirectory of its template", self.sh(f"{sweep} 2>&1", status=254))
+        os.rename(self.path("v1/b/checks/eventually_check"), self.path("v1/eventually_check"))
         self.assertIn("is not in a template", self.sh(f"{sweep} 2>&1", status=254))
 
     def test_a_driver_finishes_its_final_check(self):

@@ -58,7 +58,12 @@ std::vector<std::string> FindTestCommands(const ContainerFiles& files, const std
       if (!found || stat(found->c_str(), &status) != 0) {
         refuse(path, "is a broken symbolic link.");
       } else if (S_ISDIR(status.st_mode)) {
-        continue;
+        for (const std::string& inner : files.List(path)) {
+          const std::string nested = Concat(path, "/", inner);
+          const bool is_command = IsCommandName(inner) && stat(files.Find(nested).value_or("").c_str(), &status) == 0 &&
+                                  S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0;
+          if (is_command) refuse(nested, "is in a subdirectory of its template, where it never runs: move it up.");
+        }
       } else if (!IsCommandName(command)) {
         refuse(path,
                "is not a test command: the name must start with first_, parallel_driver_, serial_driver_, "

@@ -15,6 +15,7 @@
 #include "sim/host/arch/cpu_model.h"
 #include "sim/host/debug/standing.h"
 #include "sim/host/files/mount_plan.h"
+#include "sim/host/files/project_scan.h"
 #include "sim/host/source/line_report.h"
 #include "sim/host/start/capabilities.h"
 #include "sim/host/start/machine_view.h"

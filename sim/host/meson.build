@@ -58,7 +58,7 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'debug/inspect_node.cc', 'source/heap_search.cc',
   'calls/leak_checker.cc', 'calls/sanitizer_output.cc', 'calls/renames.cc', 'files/project_scan.cc', 'files/split_directory.cc',
   'calls/write_guard.cc', 'files/private_root.cc', 'start/machine_view.cc',
-  'files/project_copy.cc', 'files/python_cache.cc', 'tracee/copy_paths.cc', 'tracee/used_pages.cc',
+  'files/project_copy.cc', 'files/shown_mounts.cc', 'machine/small_writes.cc', 'files/python_cache.cc', 'tracee/copy_paths.cc', 'tracee/used_pages.cc',
   kwargs: host_code, dependencies: [history, host_arch_libraries, libdw, libzstd, sim_nodes, threads])
 host = declare_dependency(link_with: host_lib, dependencies: [history, host_arch_libraries, libdw, libzstd, sim_nodes, threads])
 subdir('debug')

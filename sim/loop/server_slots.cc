@@ -82,7 +82,7 @@ void Servers::TellEngine(EngineInput::Kind kind, uint32_t node, std::string line
 
 void Servers::Send(Packet packet, Instant now) {
   if (hooks_->engine == nullptr || packet.dest == 0 || servers_[packet.dest].is_created) {
-    budget_.OnSend(packet.src);
+    budget_.OnPacket(packet.src);
     if (!traffic_.IsWatched(packet.src) && !packet.bytes.empty()) budget_.OnPacketOfLoad(packet.src);
     traffic_.OnSend(packet, now);
     packet_transit_->Send(std::move(packet), now);

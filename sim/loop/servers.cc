@@ -373,7 +373,7 @@ void Servers::PublishLine(uint32_t node, std::string_view line, Instant now) {
   std::optional<LineProblem> problem = reader_.Read(ids_[node], line, &transit_->at(slot));
   if (!problem.has_value() || problem->is_warning) {
     servers_[node].has_sent = true;
-    budget_.OnSend(node);
+    budget_.OnMessage(node);
     traffic_.OnSend(node, transit_->at(slot).dest.value(), transit_->at(slot).type, now);
     transit_->Send(slot, ids_[node], now);
     if (problem.has_value() && !std::exchange(servers_[node].is_warned, true)) {

@@ -5,7 +5,7 @@
 //
 // A test suite has no requests and takes little virtual time. Its output shows that it makes progress.
 //
-// An event stands for about 20 us of CPU time. It is a step, a message, a packet, or one of the amounts below.
+// An event stands for about 20 us of CPU time. It is a step, a message, or one of the amounts below.
 #include "sim/loop/work_budget.h"
 
 #include <algorithm>
@@ -14,6 +14,7 @@ namespace gyre {
 namespace {
 
 constexpr double kCallsPerEvent = 8;
+constexpr double kEventsPerPacket = 4;  // it passes through two kernels
 constexpr Duration kSpinTimePerEvent = Microseconds(50);
 
 // Half of what a node does that never blocks.
@@ -41,10 +42,13 @@ void WorkBudget::OnStep(uint32_t node, const StepWork& work) {
   if (!work.place.empty()) accounts_[node].place = work.place;
 }
 
-void WorkBudget::OnSend(uint32_t node) {
-  Charge(node, 1);
-  ++accounts_[node].messages;
+void WorkBudget::ChargeSend(uint32_t node, double events) {
+  Charge(node, events);
+  accounts_[node].messages += events;
 }
+
+void WorkBudget::OnMessage(uint32_t node) { ChargeSend(node, 1); }
+void WorkBudget::OnPacket(uint32_t node) { ChargeSend(node, kEventsPerPacket); }
 
 void WorkBudget::OnRequest(uint32_t node, std::string_view type) {
   ++requests_;

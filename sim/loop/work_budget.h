@@ -26,7 +26,8 @@ class WorkBudget {
   WorkBudget(size_t nodes, uint64_t servers) : servers_(servers), accounts_(nodes), free_packets_(nodes, UINT64_MAX) {}
 
   void OnStep(uint32_t node, const StepWork& work);
-  void OnSend(uint32_t node);
+  void OnMessage(uint32_t node);
+  void OnPacket(uint32_t node);
   // The load has sent a request of that type to the node.
   void OnRequest(uint32_t node, std::string_view type);
   // A node of the load has sent a packet with data.
@@ -42,6 +43,7 @@ class WorkBudget {
 
  private:
   void Charge(uint32_t node, double events);
+  void ChargeSend(uint32_t node, double events);
 
   const uint64_t servers_;
   std::vector<Account> accounts_;

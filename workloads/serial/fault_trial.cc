@@ -13,6 +13,7 @@ namespace {
 
 constexpr size_t kResetsPerTrial = 6;
 constexpr size_t kCrashesPerFault = 4;
+constexpr int kRoundsOfRestarts = 2;               // the first may only switch a leader's name back to its first value
 constexpr Duration kUsualRetryTime = Seconds(10);  // for a worker's retries and redeliveries
 
 struct Interruption {
@@ -124,9 +125,11 @@ void TestRestarts(TrialStage* stage) {
   const TrialStage::Task retry = RepeatWhile(stage, stage->settings.recovery, is_incomplete, run);
   const auto observe = ObserveRuns(stage, [](const KeyRun& each) { return each.mode == RunMode::kAroundFault; });
   std::vector<TrialStage::Task> tasks = {run, retry};
-  for (const TrialFault& fault : faults) {
-    tasks.push_back(RunIf(stage, [=] { return !is_incomplete() && is_needed(); },
-                          {[=] { InjectInterruption(stage, {fault}); }, stage->AwaitWorkers(), run, retry, observe}));
+  for (int round = 0; round < kRoundsOfRestarts; ++round) {
+    for (const TrialFault& fault : faults) {
+      tasks.push_back(RunIf(stage, [=] { return !is_incomplete() && is_needed(); },
+                            {[=] { InjectInterruption(stage, {fault}); }, stage->AwaitWorkers(), run, retry, observe}));
+    }
   }
   stage->Do(std::move(tasks));
 }

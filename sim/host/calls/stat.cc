@@ -31,7 +31,9 @@
 #include "sim/host/files/name_files.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/project_files.h"
 #include "sim/host/files/reserved_room.h"
+#include "sim/host/files/shown_mounts.h"
 #include "sim/host/files/steady_files.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/node_addresses.h"
@@ -287,7 +289,7 @@ Outcome OnStat(Call& call) {
   return proc_name.empty() && !AsksForMount(call) ? Pass() : PassAndSeal(call, std::move(proc_name));
 }
 
-void SealStatfs(Call& call) {
+void SealStatfs(Call& call, bool is_disk) {
   struct statfs status;
   if (call.result() != 0 || !ReadValue(call.pid(), call.args[1], &status)) return;
   const bool volume = status.f_type == TMPFS_MAGIC || status.f_type == OVERLAYFS_SUPER_MAGIC;
@@ -302,6 +304,7 @@ void SealStatfs(Call& call) {
     status.f_blocks = status.f_files = kMachineBlocks;
     status.f_bfree = status.f_bavail = status.f_ffree = kMachineBlocks / 2;
   }
+  if (is_disk) status.f_type = EXT4_SUPER_MAGIC;
   status.f_fsid.__val[0] = kVolumeId;
   status.f_fsid.__val[1] = static_cast<int>(status.f_type);
   WriteValue(call.pid(), call.args[1], status);
@@ -309,7 +312,12 @@ void SealStatfs(Call& call) {
 
 Outcome OnStatfs(Call& call) {
   AllocateReserved(call.node);
-  return call.node.private_files ? PassThen(call, SealStatfs) : Pass();
+  if (!call.node.private_files) return Pass();
+  std::string path;
+  if (call.nr == SYS_statfs && !ReadString(call.pid(), call.args[0], kPathSize, &path)) return Pass();
+  const ScopedFd file = call.nr == SYS_statfs ? FileAt(call, AT_FDCWD, path, true)
+                                              : SeeDescriptor(*call.thread.process, static_cast<int>(call.args[0]));
+  return PassThen(call, [is_disk = LooksLikeDisk(call.node, file.get())](Call& made) { SealStatfs(made, is_disk); });
 }
 
 // Where the links /proc/self and /proc/thread-self lead, without a namespace of its own.
@@ -379,7 +387,7 @@ OpenedFile::Fstat ForeseeFstat(NodeState& node, const Process& process, const st
   // The first look at a file gives it a number, and the first one after a change gives it times.
   const auto known = node.files.find({status.st_dev, status.st_ino});
   if (known == node.files.end() || !node.devices.contains(status.st_dev)) return Way::kStop;
-  const bool lacks_role = known->second.role == FileRole::kUnknown && node.project_devices.contains(status.st_dev);
+  const bool lacks_role = known->second.role == FileRole::kUnknown && HasRoles(node, status.st_dev);
   if (lacks_role || TimesOfFile(node, status).written != kNever) return Way::kStop;
   for (const timespec& time : {status.st_atim, status.st_mtim, status.st_ctim}) {
     if (FromTimespec(time) >= node.file_clock->real_start) return Way::kStop;

@@ -1,5 +1,6 @@
 #include "sim/host/code/counter_fault.h"
 
+#include <pthread.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -41,10 +42,17 @@ void OnTracerFault(int) {
   errno = error;
 }
 
-// False if a fault would end the tracer.
+// A child inherits the setting, and exec keeps it but resets the handler.
+void ResetInChild() {
+  if (tracer_faults != 0) prctl(PR_SET_TSC, PR_TSC_ENABLE, 0, 0, 0);
+  tracer_faults = 0;
+}
+
+// False if a fault would end the tracer, or a program that it starts.
 bool CatchesFaults() {
   static const bool has_action = [] {
-    struct sigaction action {};
+    if (pthread_atfork(nullptr, nullptr, ResetInChild) != 0) return false;
+    struct sigaction action{};
     action.sa_handler = OnTracerFault;
     action.sa_flags = SA_ONSTACK;
     return sigaction(SIGSEGV, &action, &usual_fault_action) == 0;

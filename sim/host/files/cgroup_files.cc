@@ -7,7 +7,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
-#include "sim/host/files/constant_files.h"
 
 namespace gyre {
 namespace {
@@ -58,13 +57,8 @@ std::optional<std::string> ContainerProcFile(const std::optional<Container>& con
   for (const auto& [sysctl, value] : container->limits.sysctls) {
     if (name == PathOfSysctl(sysctl)) return value + "\n";
   }
-  if (!HasCgroup(container)) return std::nullopt;
-  if (name == "/proc/cgroups") return kControllers;
-  if (name == "/proc/#/mountinfo") {
-    return absl::StrCat(ConstantFile(name), "23 20 0:7 / ", kCgroupDirectory, " ro - cgroup2 cgroup rw\n");
-  }
-  if (name != "/proc/#/mounts" && name != "/proc/mounts") return std::nullopt;
-  return absl::StrCat(ConstantFile(name), "cgroup ", kCgroupDirectory, " cgroup2 ro 0 0\n");
+  if (HasCgroup(container) && name == "/proc/cgroups") return kControllers;
+  return std::nullopt;
 }
 
 std::string PathOfSysctl(std::string name) {

@@ -5,7 +5,6 @@
 namespace gyre {
 namespace {
 
-constexpr char kMounts[] = "/dev/root / ext4 ro 0 0\nproc /proc proc rw 0 0\ntmpfs /tmp tmpfs rw 0 0\n";
 constexpr char kNoTransfers[] =
     "        0        0        0        0        0        0        0        0        0        0"
     "        0        0        0        0        0        0        0\n";
@@ -22,12 +21,7 @@ constexpr struct {
   const char* content;
 } kConstantFiles[] = {
     {"/proc/#/cgroup", "0::/\n"},
-    {"/proc/#/io",
-     "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n"},
-    {"/proc/#/mountinfo",
-     "20 1 8:1 / / ro - ext4 /dev/root ro\n21 20 0:5 / /proc rw - proc proc rw\n"
-     "22 20 0:6 / /tmp rw - tmpfs tmpfs rw\n"},
-    {"/proc/#/mounts", kMounts},
+    {"/proc/#/io", "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n"},
     {"/proc/#/net/sockstat", "sockets: used 0\nTCP: inuse 0 orphan 0 tw 0 alloc 0\n"},
     {"/proc/#/net/sockstat6", ""},
     {"/proc/#/net/softnet_stat", ""},
@@ -45,7 +39,6 @@ constexpr struct {
     {"/proc/locks", ""},
     {"/proc/mdstat", "Personalities : \nunused devices: <none>\n"},
     {"/proc/modules", ""},
-    {"/proc/mounts", kMounts},
     {"/proc/pressure/cpu", ""},
     {"/proc/pressure/io", ""},
     {"/proc/pressure/memory", ""},

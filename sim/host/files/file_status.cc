@@ -3,6 +3,7 @@
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/project_files.h"
+#include "sim/host/files/shown_mounts.h"
 
 namespace gyre {
 namespace {
@@ -92,7 +93,7 @@ std::optional<FileStatus> SealedStatus(NodeState& node, const Process& process, 
   // A C library then writes each line at once, and none is lost when the program is killed.
   if (node.assertions.Is(real)) fields.st_blksize = 1;
   if (S_ISREG(real.st_mode)) fields.st_blocks = BlocksOf(fields.st_size);
-  fields.st_dev = DeviceOf(node, real.st_dev);
+  fields.st_dev = DeviceOfFile(node, real.st_dev, real.st_ino);
   return sealed;
 }
 

@@ -19,13 +19,13 @@
 #include "sim/host/files/files_in_use.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/project_files.h"
+#include "sim/host/files/shown_mounts.h"
 #include "sim/host/files/steady_files.h"
 #include "sim/host/tracee/renumbering.h"
 
 namespace gyre {
 namespace {
 
-constexpr uint64_t kFirstMinor = 32;
 // Pipes and sockets have one numbering, whatever their devices.
 constexpr uint64_t kNoDevice = 0;
 
@@ -158,6 +158,7 @@ void FindPrivateDevices(NodeState& node, const std::vector<std::string>& paths) 
     struct stat outside;
     if (device == 0 || (stat(path.c_str(), &outside) == 0 && device == outside.st_dev)) continue;
     node.private_devices.insert(device);
+    NumberDevice(node, path, device);
     if (path != on_volume) continue;
     node.volume_device = device;
     const ScopedFd directory(OpenInRoot(node.root.get(), path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -254,13 +255,6 @@ FileTimes& TimesOfFile(NodeState& node, const struct stat& status) {
 uint64_t NumberInProc(const std::string& name) {
   constexpr int kBits = 32;
   return name == "/proc" ? 1 : Key("proc").Add(name).hash() >> (64 - kBits);
-}
-
-uint64_t DeviceOf(NodeState& node, uint64_t device) {
-  if (major(device) != 0) return device;
-  const auto [found, is_new] = node.devices.try_emplace(device, 0);
-  if (is_new) found->second = makedev(0, kFirstMinor + node.devices.size() - 1);
-  return found->second;
 }
 
 bool IsReal(const NodeState& node, int64_t time) {

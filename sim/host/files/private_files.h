@@ -44,8 +44,6 @@ PrivateFile& FileOf(NodeState& node, const struct stat& status);
 FileTimes& TimesOfFile(NodeState& node, const struct stat& status);
 // The number of a file of /proc, which the kernel would give when it is first looked at, by its name (paths.h).
 uint64_t NumberInProc(const std::string& name);
-// A device's number as the node sees it. Only those without hardware (major 0) are replaced.
-uint64_t DeviceOf(NodeState& node, uint64_t device);
 // Whether the kernel has set such a time while the node lived. Nanoseconds since 1970.
 bool IsReal(const NodeState& node, int64_t time);
 // A file is about to get this time of the node's clock. It is not real, though the machine's clock may come to it.

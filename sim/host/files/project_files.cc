@@ -12,6 +12,7 @@
 #include "sim/base/project.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/shown_mounts.h"
 
 namespace gyre {
 namespace {
@@ -40,10 +41,18 @@ bool IsBuildTool(const Process& process) {
   return std::ranges::find(kBuildTools, name) != std::end(kBuildTools);
 }
 
+bool HasRoles(const NodeState& node, uint64_t device) {
+  return node.project_devices.contains(device) || (device == node.volume_device && !node.spec->container.has_value());
+}
+
 void FindRole(NodeState& node, int file, const struct stat& status) {
-  if (!node.project_devices.contains(status.st_dev)) return;
+  if (!HasRoles(node, status.st_dev)) return;
   FileRole& role = FileOf(node, status).role;
   if (role != FileRole::kUnknown) return;
+  if (status.st_dev == node.volume_device) {
+    role = IsAtOrBelow(PathOfDescriptor(file), kSharedMemoryDirectory) ? FileRole::kSharedMemory : FileRole::kData;
+    return;
+  }
   role = S_ISREG(status.st_mode) ? RoleOf(Project(ProjectOf(*node.spec)), PathOfDescriptor(file)) : FileRole::kSource;
 }
 

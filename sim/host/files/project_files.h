@@ -24,8 +24,9 @@ namespace gyre {
 int64_t ProjectTime(int64_t date);
 // Whether the program that the process has just executed decides by modification times what to build.
 bool IsBuildTool(const Process& process);
-// Sets PrivateFile::role, if the file is a project's. `file`: a file descriptor in gyre's process. `status` is the
-// kernel's.
+// Whether the files of the kernel's device get a role: those of a project, and those of a volume that holds /dev/shm.
+bool HasRoles(const NodeState& node, uint64_t device);
+// Sets PrivateFile::role. `file`: a file descriptor in gyre's process. `status` is the kernel's.
 void FindRole(NodeState& node, int file, const struct stat& status);
 // The modification time to report for a private file, whose time from before the run is in `status`.
 int64_t TimeFromBefore(NodeState& node, const Process& process, const struct stat& status);

@@ -24,6 +24,7 @@ namespace {
 
 constexpr char kPythonMark = 'p';
 constexpr char kLinkMark = 'l';
+constexpr char kCertificateMark = 'c';
 
 std::map<std::string, unsigned char> TypesOfEntries(const std::string& path) {
   std::map<std::string, unsigned char> types;
@@ -56,6 +57,8 @@ std::string EncodedScanOf(const std::string& root) {
       ++entries;
       if (type == DT_DIR) directories.push_back(Concat(directory, "/", name));
       if (type == DT_LNK) (found += kLinkMark).append(Concat(directory, "/", name)) += '\0';
+      if (type != DT_DIR && IsCertificateName(name))
+        (found += kCertificateMark).append(Concat(directory, "/", name)) += '\0';
     }
     if (has_python && !Project(root).IsInstalledModule(absolute + "/.py"))
       (found += kPythonMark).append(directory) += '\0';
@@ -102,11 +105,19 @@ bool IsGenerated(const std::string& project, const std::string& directory) {
          Exists(directory + "/CACHEDIR.TAG") || IsStore(directory);
 }
 
+bool IsCertificateName(std::string_view name) {
+  constexpr std::string_view kEndings[] = {".cer", ".cert", ".crt", ".der", ".jks", ".pem"};
+  return std::ranges::any_of(kEndings, [&](std::string_view ending) { return name.ends_with(ending); });
+}
+
 ProjectScan ScanProject(const std::string& directory) {
   const std::string encoded = FirstResultFor(directory, [&] { return EncodedScanOf(directory); });
   ProjectScan scan;
   for (const absl::string_view each : absl::StrSplit(encoded, '\0', absl::SkipEmpty())) {
-    (each[0] == kLinkMark ? scan.links : scan.python_directories).emplace_back(each.substr(1));
+    std::vector<std::string>& list = each[0] == kLinkMark     ? scan.links
+                                     : each[0] == kPythonMark ? scan.python_directories
+                                                              : scan.certificates;
+    list.emplace_back(each.substr(1));
   }
   return scan;
 }

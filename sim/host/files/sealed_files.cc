@@ -28,6 +28,7 @@
 #include "sim/host/files/constant_files.h"
 #include "sim/host/files/name_files.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/shown_mounts.h"
 #include "sim/host/files/socket_tables.h"
 #include "sim/host/files/system_files.h"
 #include "sim/host/tracee/node_addresses.h"
@@ -223,9 +224,9 @@ std::string ProcessMaps(NodeState& node, const Subject& subject) {
       absl::StrAppend(&sealed, line, "\n");
       continue;
     }
-    inode = NumberOf(node, device, inode);
-    const std::string head = absl::StrFormat("%s %s %s %02x:%02x %u ", range, flags, offset, 0u,
-                                             minor(DeviceOf(node, device)), inode);
+    const uint64_t shown = DeviceAtPath(node, device, std::string(path));
+    const std::string head = absl::StrFormat("%s %s %s %02x:%02x %u ", range, flags, offset, major(shown), minor(shown),
+                                             NumberOf(node, device, inode));
     // The path is in column 73 or after a blank.
     absl::StrAppend(&sealed, head, std::string(head.size() < 73 ? 73 - head.size() : 0, ' '), path, "\n");
   }
@@ -269,7 +270,7 @@ std::string LineOfOther(NodeState& node, const std::string& line) {
     const uint64_t known = makedev(device >> kMinorBits, device & ((1 << kMinorBits) - 1));
     const size_t mask = line.find(" mask:"), handle = line.find(" fhandle-bytes:");
     const std::string rest = mask == std::string::npos ? "" : line.substr(mask, handle - mask);
-    const uint64_t shown = DeviceOf(node, known);
+    const uint64_t shown = DeviceOfFile(node, known, inode);
     return absl::StrFormat("%s ino:%x sdev:%x%s", line.substr(0, numbers), NumberOf(node, known, inode),
                            major(shown) << kMinorBits | minor(shown), rest);
   }
@@ -279,7 +280,7 @@ std::string LineOfOther(NodeState& node, const std::string& line) {
                                  &device_minor, &inode, &end);
   if (fields != 3) return line;
   const uint64_t known = makedev(device_major, device_minor);
-  const uint64_t shown = DeviceOf(node, known);
+  const uint64_t shown = DeviceOfFile(node, known, inode);
   return absl::StrFormat("%s%02x:%02x:%u%s", line.substr(0, static_cast<size_t>(start)), major(shown), minor(shown),
                          NumberOf(node, known, inode), line.substr(static_cast<size_t>(end)));
 }
@@ -351,6 +352,8 @@ struct SealedFile {
 constexpr SealedFile kSealedFiles[] = {
     {"/proc/#/limits", ProcessLimits},
     {"/proc/#/maps", ProcessMaps},
+    {"/proc/#/mountinfo", [](NodeState& node, const Subject&) { return MountInfo(node); }},
+    {"/proc/#/mounts", [](NodeState& node, const Subject&) { return MountTable(node); }},
     {"/proc/#/net/netstat", NetworkCounters},
     {"/proc/#/net/snmp", ProtocolCounters},
     {"/proc/#/net/snmp6", ProtocolCounters6},
@@ -359,6 +362,7 @@ constexpr SealedFile kSealedFiles[] = {
     {"/proc/#/smaps_rollup", ProcessSmapsRollup},
     {"/proc/#/stat", ProcessStat},
     {"/proc/#/status", ProcessStatus},
+    {"/proc/mounts", [](NodeState& node, const Subject&) { return MountTable(node); }},
 };
 
 // What the stub is seen to be.

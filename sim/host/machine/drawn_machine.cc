@@ -101,6 +101,8 @@ std::optional<Outcome> DrawnMachine::BeforeCall(Call& call) {
     ChargeCall(call);
     reads_.OnCall(call);
     reuse_.OnCall(call);
+    small_writes_.NoteWrite(call);
+    if (const std::optional<Outcome> shortened = small_writes_.ShortenRead(call)) return shortened;
   }
   if (call.nr == SYS_getdents64) ChooseOrder(call);
   return KillSlowly(call, draws_);

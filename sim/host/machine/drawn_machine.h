@@ -8,6 +8,7 @@
 #include "sim/host/machine/clock_reads.h"
 #include "sim/host/machine/machine_draws.h"
 #include "sim/host/machine/reuse.h"
+#include "sim/host/machine/small_writes.h"
 
 namespace gyre {
 
@@ -33,6 +34,8 @@ class DrawnMachine {
   bool DelaysCall(Call& call);
   // Prepares the call for its handler. A result replaces the handler.
   std::optional<Outcome> BeforeCall(Call& call);
+  // The same for a call that was held, and may now go on.
+  std::optional<Outcome> BeforeRetry(Call& call) { return small_writes_.ShortenRead(call); }
 
   // Whether the scheduler must detect each wake-up at once, and not at the end of the turn.
   bool watches_wake_ups() const { return node_.live_threads > 1 && draws_.Varies(MachineProperty::kWakeUp); }
@@ -49,6 +52,7 @@ class DrawnMachine {
   MachineDraws draws_{&node_};
   ClockReads reads_{&node_, &draws_};
   NumberReuse reuse_{&draws_};
+  SmallWrites small_writes_{&draws_};
   Start start_;
   std::map<uint32_t, uint64_t> directories_;  // by load, the number that were first listed after it
   std::optional<int64_t> call_time_;          // ns; chosen when the tests begin

@@ -99,7 +99,7 @@ DnsAnswer AnswerFrom(const std::string& zone, const DnsQuestion& question) {
 
 std::string ResponseTo(std::string packet, const DnsQuestion& question, const DnsAnswer& answer) {
   constexpr char kNoSuchName = 3;
-  constexpr char kSecondsToLive = 60;
+  constexpr int kSecondsToLive = 600;  // as in the responses of Docker's name server
   packet.resize(question.end);
   packet[2] = static_cast<char>(0x84 | (packet[2] & 1));  // an authoritative response
   packet[3] = static_cast<char>(0x80 | (answer.is_known ? 0 : kNoSuchName));
@@ -107,7 +107,7 @@ std::string ResponseTo(std::string packet, const DnsQuestion& question, const Dn
   for (const std::string& data : answer.records) {
     // A pointer to the question's name, the type, the class, the TTL and the length.
     packet += {'\xc0', kDnsHeader, 0, static_cast<char>(question.type), 0, 1};
-    packet += {0, 0, 0, kSecondsToLive, 0, static_cast<char>(data.size())};
+    packet += {0, 0, kSecondsToLive >> 8, kSecondsToLive & 0xff, 0, static_cast<char>(data.size())};
     packet += data;
   }
   return packet;

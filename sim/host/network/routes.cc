@@ -142,7 +142,9 @@ Subnet SubnetOf(uint32_t address, uint32_t bits, uint32_t source) {
 // The way to addresses behind an interface. Nothing is measured there, and what is sent is sent at once: the kernel
 // would otherwise repeat segments, or hold them back, by its own clock.
 bool RouteBehind(int netlink, const Subnet& subnet, const char* interface) {
-  RouteMessage message = About(subnet, interface, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, 0);
+  // The kernel's own route to an IPv6 subnet has priority 256, and the lowest number wins.
+  const uint32_t priority = subnet.family == AF_INET ? 0 : 1;
+  RouteMessage message = About(subnet, interface, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, priority);
   message.payload.rtm_table = RT_TABLE_MAIN;
   message.payload.rtm_scope = subnet.family == AF_INET ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
   message.payload.rtm_type = RTN_UNICAST;
@@ -157,8 +159,8 @@ bool RouteBehind(int netlink, const Subnet& subnet, const char* interface) {
 }
 
 bool RouteSixToNodes(int netlink, const char* interface, uint32_t network, uint32_t source) {
-  const Subnet own = SixSubnet(source, 128);
-  return AddSix(own, interface) && RouteSix(netlink, own, interface) &&
+  return AddSix(SixSubnet(source, kSixNetworkBits), interface) &&
+         RouteSix(netlink, SixSubnet(source, 128), interface) &&
          RouteBehind(netlink, SixSubnet(network, kSixNetworkBits), interface);
 }
 

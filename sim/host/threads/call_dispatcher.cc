@@ -78,7 +78,8 @@ bool CallDispatcher::EndWait(Thread& thread) {
   }
   const CallRow* row = FindCall(call.nr, call.args);
   CHECK(row != nullptr && row->handler != nullptr);
-  Outcome outcome = row->handler(call);
+  const std::optional<Outcome> replaced = node_.machine == nullptr ? std::nullopt : node_.machine->BeforeRetry(call);
+  Outcome outcome = replaced.has_value() ? *replaced : row->handler(call);
   if (outcome.kind == Outcome::Kind::kHold) {
     thread.wait->deadline = waited->deadline;
     thread.wait->of_real_time = waited->of_real_time;

@@ -25,7 +25,7 @@ struct FileTimes {
 };
 
 // Decides the modification time of a file from the user's project (files/project_files.h).
-enum class FileRole : uint8_t { kUnknown, kSource, kBuildOutput, kInstalledModule };
+enum class FileRole : uint8_t { kUnknown, kSource, kBuildOutput, kInstalledModule, kData, kSharedMemory };
 
 // A file whose inode number is virtual.
 struct PrivateFile {

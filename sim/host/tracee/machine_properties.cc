@@ -62,8 +62,10 @@ constexpr MachineRow kMachineRows[] = {
      "loading a program{at} takes {length}"},
     {"exit-time", false, 3, 2 * kMillisecond, [](Draw& draw) { return LogUniform(draw, 2 * kMillisecond, 6); },
      "a process that exits or is killed{at} can be reaped only {length} later"},
+    {"held-write", false, 2, 1, DrawYes,
+     "a read{at} gets only the first of several small writes, because Nagle's algorithm holds back the others"},
 };
-static_assert(std::size(kMachineRows) == static_cast<size_t>(MachineProperty::kExitTime) + 1);
+static_assert(std::size(kMachineRows) == static_cast<size_t>(MachineProperty::kHeldWrite) + 1);
 
 }  // namespace
 

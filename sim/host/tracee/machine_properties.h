@@ -34,6 +34,7 @@ enum class MachineProperty : uint8_t {
   kCallTime,
   kExecTime,
   kExitTime,
+  kHeldWrite,
 };
 
 struct MachineRow {

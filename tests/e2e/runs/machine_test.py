@@ -45,6 +45,36 @@ os.close(far)
 os.read(near, 1)
 assert os.waitpid(-1, os.WNOHANG)[0] != 0
 """
+HALF_A_REPLY = """import socket, sys
+listener = socket.create_server(("127.0.0.1", 0))
+client = socket.create_connection(listener.getsockname())
+server, _ = listener.accept()
+server.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, len(sys.argv) > 1)
+for _ in range(3):
+    client.send(b"ask")
+    server.recv(9)
+    server.send(b"head")
+    server.send(b"body")
+    assert client.recv(9) == b"headbody"
+"""
+# As nginx and tokio do, it takes a short read for the end of the data, and waits for the next edge.
+EDGE_READER = """import select, socket
+listener = socket.create_server(("127.0.0.1", 0))
+client = socket.create_connection(listener.getsockname())
+server, _ = listener.accept()
+poll, reads = select.epoll(), 0
+poll.register(client, select.EPOLLIN | select.EPOLLET)
+for _ in range(3):
+    client.send(b"ask")
+    server.recv(9)
+    server.send(b"head")
+    server.send(b"body")
+    reply = b""
+    while reply != b"headbody":
+        assert poll.poll(1)
+        reply, reads = reply + client.recv(9), reads + 1
+print("@reads", reads)
+"""
 RATE = """import time
 start = time.monotonic()
 sum(range(3_000_000))
@@ -131,6 +161,15 @@ class Explanations(runs.RunsTestCase):
     @runs.long
     def test_a_reused_inode(self):
         self.check(ROTATION, "inode-reuse", r"fails when a new file at case\.py:\d gets the inode number of a deleted file")
+
+    def test_a_small_write_is_held_back(self):
+        self.check(HALF_A_REPLY, "held-write", r"fails when a read at case\.py:11 gets only the first of several small writes")
+        self.gyre("run", *DATE, *OPTIONS, "--seeds", "2-5", *PYTHON, "case.py", "no-delay", status=0)
+
+    def test_a_held_write_wakes_an_edge_triggered_reader(self):
+        self.write("case.py", EDGE_READER)
+        outputs = [self.gyre("run", *DATE, "--seed", seed, *PYTHON, "case.py", status=0).out for seed in (2, 3)]
+        self.assertEqual({re.search(r"@reads (\d+)", output)[1] for output in outputs}, {"3", "5"})
 
     @runs.long
     def test_an_exit_that_takes_time(self):

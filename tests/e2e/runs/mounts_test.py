@@ -93,6 +93,12 @@ class Containers(Project):
         self.compose({"app": (run, "tmpfs: [/a, '/b:exec']")})
         self.assertEqual(self.log("app"), "/b\n")
 
+    def test_volumes_look_like_disks(self):
+        look = "stat -fc %t / /data /memory /dev/shm; stat -c %d /data /dev/shm | uniq | wc -l; grep -w /data /proc/mounts"
+        self.compose({"app": (look, "volumes: ['data:/data'], tmpfs: [/memory]"), "other": ("true", "volumes: ['data:/data']")},
+                     rest="volumes: {data: {}}\n")
+        self.assertRegex(self.log("app"), r"^ef53\nef53\n1021994\n1021994\n2\n/dev/\w+ /data ext4 rw ")
+
     def test_a_copy_of_the_project_looks_the_same(self):
         names = [f"www/many/{'long' * 50}{i}" for i in range(400)]  # more than one getdents call returns
         look = ("chmod 600 /www/a; stat -c '%n %x %y %z %i %u %g %h %s %o' /www /www/* /one; find /www/many > /tmp/all;"

@@ -89,6 +89,9 @@ class Proof(runs.RunsTestCase):
     def test_a_term_may_change_in_a_restart(self):
         self.assertRegex(self.serial("prompt", 0), r"masked .*add\.instance, add\.term, look\.instance, look\.term")
 
+    def test_a_name_may_alternate_between_restarts(self):
+        self.assertRegex(self.serial("alternates", 0), r"masked .*look\.leader")
+
     def test_a_counter_of_all_keys_proves_nothing(self):
         self.assertIn("look.revision", self.serial("counts-writes", 2))
 

@@ -56,6 +56,8 @@ def wallets(body: Json) -> Json:
     own = [since for key, since in entries if key == body.get("key")]
     bonus = {"forgets": 10 if term == 1 else 0, "inflates": 10 * min(own, default=term)}.get(BEHAVIOR, 10)
     revision = len(entries) - term if BEHAVIOR == "counts-writes" else 0
+    if BEHAVIOR == "alternates":
+        return {"coins": len(own), "leader": ("east", "west")[term % 2]}
     return {"coins": len(own), "bonus": bonus, "term": term, "instance": f"app-{os.getpid()}-{term}", "revision": revision}
 
 

@@ -36,6 +36,7 @@
 #include "tools/resolve/upgrade_options.h"
 #include "tools/resolve/user_command.h"
 #include "tools/resolve/workload_options.h"
+#include "tools/run/certificate_date.h"
 #include "tools/run/containers.h"
 #include "tools/run/expected_exits.h"
 #include "tools/run/fault_file.h"
@@ -445,6 +446,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (programs.ok()) FindProject(&run);
   if (programs.ok()) programs = ResolveUpgrade(options->upgrade_from, &run);
   if (!programs.ok()) return programs;
+  if (!run.date.has_value()) run.date = DateOfCertificates(run.project, DefaultDate());
   AddCallersSecrets(&run);
   if (serves && std::ranges::count(words->given, "serve-as") == 0) ChooseServingUser(&run);
   if (const auto setups = RunSetups(run); !setups.ok()) return setups.status();

@@ -15,6 +15,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/clients/recovery.h"
+#include "sim/faults/fault_names.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/first_problem.h"
 #include "tools/run/properties.h"
@@ -162,6 +163,16 @@ Json AssertionsOf(const SimulationResult& simulation) {
   return assertions;
 }
 
+// A file that a power failure cannot reach keeps what it would have lost, so the history proves nothing.
+void DoubtFilesOffDisk(SimulationResult* simulation) {
+  const auto is_power_off = [](const Fault& fault) { return fault.f == act_name::kPowerOff; };
+  for (RunFinding& finding : simulation->findings) {
+    const std::string what = finding.kind == "disk" ? finding.facts.StringField("what") : "";
+    if (what == "not-on-disk" || what == "no-disk")
+      finding.casts_doubt = std::ranges::any_of(simulation->faults, is_power_off);
+  }
+}
+
 }  // namespace
 
 bool IsExcused(const SimulationResult& simulation, const std::string& f) {
@@ -209,6 +220,7 @@ void CheckResult(const RunConfig& config, RunResult* result) {
 }
 
 void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
+  DoubtFilesOffDisk(&result->simulation);
   const SimulationResult& simulation = result->simulation;
   // The shrinker has stopped such a candidate, and must not take it for a smaller failure.
   if (simulation.events >= config.candidate.max_events) workload.anomalies.clear();

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/base/concat.h"
+#include "sim/host/host.h"
 
 namespace gyre {
 namespace {
@@ -15,6 +16,8 @@ constexpr int64_t kHourSeconds = 3600;
 constexpr int64_t kLatestDate = 7'258'118'400;
 
 }  // namespace
+
+Date DefaultDate() { return {RealtimeStartOf({}) / kSecond}; }
 
 Date DateOfNow() {
   static const Date now{(std::time(nullptr) / kHourSeconds + 1) * kHourSeconds};

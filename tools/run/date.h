@@ -12,6 +12,9 @@ struct Date {
   int64_t seconds = 0;  // since 1970
 };
 
+// Of a run without --date, unless its certificates need another.
+Date DefaultDate();
+
 // The next full hour, so that files and certificates that were just made are not from the future. The first result
 // holds for the life of the process.
 Date DateOfNow();

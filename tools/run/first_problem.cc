@@ -146,10 +146,12 @@ const RunFinding* FindingBeforeAnomalies(const RunResult& result) {
 }  // namespace
 
 FirstProblem FirstProblemOf(const RunResult& result) {
+  const std::vector<RunFinding>& findings = result.simulation.findings;
+  if (!findings.empty() && findings[0].kind == kDefaultDateFails) return {.finding = findings.data()};
   if (const RunFinding* finding = FindingBeforeAnomalies(result)) return {.finding = finding};
   if (!result.anomalies.empty()) return {.anomaly = result.anomalies.data()};
   if (result.simulation.reason != EndReason::kCompleted) return {.ended_early = true};
-  for (const RunFinding& finding : result.simulation.findings) {
+  for (const RunFinding& finding : findings) {
     if (finding.casts_doubt) return {.finding = &finding};
   }
   return {};

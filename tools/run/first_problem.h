@@ -10,6 +10,9 @@
 
 namespace gyre {
 
+// A finding that comes first, and explains all others.
+inline constexpr char kDefaultDateFails[] = "date";
+
 // At most one field is set, and it points into the result.
 struct FirstProblem {
   const Anomaly* anomaly = nullptr;

@@ -73,6 +73,7 @@ std::string_view ObligationOf(const Anomaly& anomaly) {
 
 std::string_view ObligationOf(const RunFinding& finding) {
   if (finding.kind == "sanitizer" || finding.kind == "data-race") return "sanitizers";
+  if (finding.kind == "disk") return "history";
   if (finding.kind != kNoRecovery) return "processes";
   const auto has = [&](const char* name) { return finding.facts.Find(name) != nullptr; };
   return has("f") && !has("only_at") && !has("client") ? "operations" : "nodes";

@@ -15,11 +15,13 @@
 #include "sim/base/file.h"
 #include "sim/base/project.h"
 #include "sim/base/scoped_fd.h"
+#include "sim/host/host.h"
 #include "sim/host/manifest.h"
 #include "tools/base/test_file.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/provenance.h"
 #include "tools/resolve/user_command.h"
+#include "tools/run/certificate_date.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/search/changes.h"
 #include "tools/search/node_map.h"
@@ -141,6 +143,12 @@ absl::Status FollowTest(const Recorded& recorded, RunConfig* config, bool* follo
   return CheckRun(*config);
 }
 
+void MoveDate(Date date, RunConfig* config, std::vector<std::string>* notes) {
+  SetEarliestDate(date, config);
+  notes->push_back(Concat("Files have changed since the recorded date, so the replay runs at ",
+                          ShowOption({}, date).AsString(), ". --as-recorded keeps the date."));
+}
+
 // A renewed certificate is not valid at the recorded date. Whole weeks keep the weekday and the time of day. Edits
 // within a day keep the date, so that a fix meets the date of its failure.
 void MoveDatePastEdits(const RunRecord& record, RunConfig* config, std::vector<std::string>* notes) {
@@ -155,10 +163,18 @@ void MoveDatePastEdits(const RunRecord& record, RunConfig* config, std::vector<s
            HashOfInput(file.first) != file.second;
   };
   if (now <= date + kDaySeconds || std::ranges::none_of(record.manifest, is_edited_later)) return;
-  const Date moved = {date + (now - date + kWeekSeconds - 1) / kWeekSeconds * kWeekSeconds};
-  SetEarliestDate(moved, config);
-  notes->push_back(Concat("Files have changed since the recorded date, so the replay runs at ",
-                          ShowOption({}, moved).AsString(), ". --as-recorded keeps the date."));
+  MoveDate({date + (now - date + kWeekSeconds - 1) / kWeekSeconds * kWeekSeconds}, config, notes);
+}
+
+// Only a renewal moves the date, so a test that sets a date to see a certificate expire keeps it.
+void MoveDateToCertificates(const RunRecord& record, RunConfig* config, std::vector<std::string>* notes) {
+  const auto is_renewed = [](const auto& file) {
+    return IsCertificateName(file.first) && HashOfInput(file.first) != file.second;
+  };
+  if (!config->date.has_value() || config->machine.has_value() || std::ranges::none_of(record.manifest, is_renewed))
+    return;
+  const std::optional<Date> date = DateOfCertificates(config->project, *config->date);
+  if (date.has_value()) MoveDate(*date, config, notes);
 }
 
 RunConfig UnshrunkRunOf(RunConfig config, uint64_t seed) {
@@ -249,7 +265,8 @@ absl::StatusOr<RunConfig> CurrentRunOf(const Recorded& recorded, const StackOfRe
     const absl::Status status = FollowTest(recorded, &*config, &follows_clock, notes);
     if (!status.ok()) return status;
   }
-  if (follows_clock && config->pack.empty()) MoveDatePastEdits(recorded.record, &*config, notes);
+  if (!config->pack.empty()) return config;
+  (follows_clock ? MoveDatePastEdits : MoveDateToCertificates)(recorded.record, &*config, notes);
   return config;
 }
 

@@ -25,6 +25,7 @@
 #include "tools/trace/stacks_file.h"
 #include "tools/variants/moved_pauses.h"
 #include "tools/web/plot/cycle_picture.h"
+#include "tools/workflow/date_control.h"
 
 namespace gyre {
 namespace {
@@ -118,6 +119,7 @@ absl::StatusOr<StoredRun> RunAndWriteOnce(const RunConfig& config, const StoredR
   clock_gettime(CLOCK_REALTIME, &start);
   absl::StatusOr<RunResult> result = RunAndDescribe(config, surroundings);
   if (!result.ok()) return WithKeptLogs(result.status(), config, surroundings.directory);
+  WithdrawIfDateFails(config, surroundings.directory, &*result);
 
   StoredRun run;
   run.result = *std::move(result);

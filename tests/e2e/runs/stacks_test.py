@@ -84,7 +84,7 @@ class Stacks(StackTestCase):
 
     def test_date(self):
         self.project(app("date +%Y-%m-%d; [ $$(date +%Y) -lt 2030 ] || ! echo certificate has expired"))
-        Message("use-date-now").assert_in(self.sh(TEST, status=1))
+        Message("use-date-now").assert_in(self.sh(TEST, status=2))
         self.sh(f"{TEST} --date 2027-03-04 --doublecheck")
         self.assertIn("2027-03-04", self.read("store/latest/node-logs/app.log"))
         before = time.strftime("%Y-%m-%dT%H:%M", time.gmtime())

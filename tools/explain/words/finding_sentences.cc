@@ -139,6 +139,8 @@ constexpr Sentence kSentences[] = {
     {"docker-refusal", Lead::kNone, "gyre's Docker engine refused a request of the test. {why}"},
     {"ended-with-child", Lead::kName,
      "[{exited}]{at} after a fault of a child process. It restarts when the fault ends." LAST_LINES},
+    {"date", Lead::kNone,
+     "The test fails at the default date, 2030-01-01, and passes at today's. Set --date now, or a fixed date."},
     {"no-tests", Lead::kNone, "The test runner ran no test, so nothing was checked. Check the command's filter."},
     {"more-findings", Lead::kName,
      "has {count} findings of kind {kind}. The first {listed} are listed here, and the journal has all of them."},
@@ -291,7 +293,7 @@ constexpr Sentence kSentences[] = {
      "tried to {deed} {address}, but this machine cannot simulate that traffic: see \"tap device\" in gyre doctor"},
     {"not-on-disk", Lead::kNode,
      "modified {path}, which is not on its simulated disk, so disk faults and power failures do not affect it. Write "
-     "under the working directory instead"},
+     "under the working directory, or add --files ."},
     {"output-limit", Lead::kNode,
      "wrote more than {limit_mib} MiB to stdout in one step (--max-output) and was killed. Write only messages to "
      "stdout, and logs to stderr"},

@@ -1,0 +1,56 @@
+// A program may seed its random numbers with the time, so one pass at another date proves little. The date is blamed
+// only if the run passes at several starts today, and fails at several starts on the default date.
+#include "tools/workflow/date_control.h"
+
+#include <vector>
+
+#include "tools/base/interrupt.h"
+#include "tools/explain/describe.h"
+#include "tools/run/first_problem.h"
+#include "tools/run/run.h"
+
+namespace gyre {
+namespace {
+
+constexpr int kStarts = 4;
+constexpr int64_t kSecondsBetweenStarts = 61;
+
+bool Passes(RunConfig config, Date date, int start) {
+  config.date = Date{date.seconds + start * kSecondsBetweenStarts};
+  RunSurroundings surroundings;
+  surroundings.interrupted = InterruptFlag();
+  const absl::StatusOr<RunResult> result = Run(config, surroundings);
+  return result.ok() && result->valid == Validity::kValid;
+}
+
+bool FailsByDate(const RunConfig& config, const RunResult& result) {
+  const bool has_server = HasNode(config, &NodeTraits::listens) || HasContainers(config.nodes);
+  // A run that a limit or an interrupt has ended would take as long again.
+  const EndReason reason = result.simulation.reason;
+  const bool has_failed = result.valid == Validity::kInvalid || reason == EndReason::kSetupFailed;
+  if (!has_failed || config.date.has_value() || !result.simulation.faults.empty() || !has_server) return false;
+  for (int start = 0; start < kStarts; ++start) {
+    if (!Passes(config, DateOfNow(), start) || Passes(config, DefaultDate(), start + 1)) return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+void WithdrawIfDateFails(const RunConfig& config, const std::string& directory, RunResult* result) {
+  if (!FailsByDate(config, *result)) return;
+  std::vector<RunFinding>& findings = result->simulation.findings;
+  findings.insert(findings.begin(), {.time = Instant(),
+                                     .node = "",
+                                     .kind = kDefaultDateFails,
+                                     .facts = Json::ObjectOf({{"what", kDefaultDateFails}}),
+                                     .invalidates = false,
+                                     .casts_doubt = true});
+  result->anomalies.clear();
+  WithdrawViolations("", &result->obligations);
+  result->valid = VerdictOf(result->obligations);
+  result->results.Set("valid?", ToJson(result->valid));
+  Describe(config, directory, result);
+}
+
+}  // namespace gyre

@@ -75,7 +75,7 @@ std::string TextOfProblem(const FirstProblem& first, const RunConfig& config, co
     const std::string& node = first.finding->node;
     const std::string text = InWords(*first.finding, WordingOf(config));
     const bool names_node = first.finding->facts.Find("cause") != nullptr || text.starts_with(Concat(node, " "));
-    return names_node ? text : Concat(node, ": ", text);
+    return names_node || node.empty() ? text : Concat(node, ": ", text);
   }
   return result.valid == Validity::kValid ? "" : result.results.Field("workload").StringField("error");
 }

@@ -2,6 +2,7 @@
 // only if the run passes at several starts today, and fails at several starts on the default date.
 #include "tools/workflow/date_control.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "tools/base/interrupt.h"
@@ -26,9 +27,11 @@ bool Passes(RunConfig config, Date date, int start) {
 bool FailsByDate(const RunConfig& config, const RunResult& result) {
   const bool has_server = HasNode(config, &NodeTraits::listens) || HasContainers(config.nodes);
   // A run that a limit or an interrupt has ended would take as long again.
-  const EndReason reason = result.simulation.reason;
-  const bool has_failed = result.valid == Validity::kInvalid || reason == EndReason::kSetupFailed;
-  if (!has_failed || config.date.has_value() || !result.simulation.faults.empty() || !has_server) return false;
+  const bool has_failed = result.valid == Validity::kInvalid ||
+                          (result.valid == Validity::kUnknown && result.simulation.reason == EndReason::kCompleted);
+  // A planned fault may never begin.
+  const bool had_fault = std::ranges::contains(result.simulation.history.ops(), kNemesis, &Op::process);
+  if (!has_failed || had_fault || config.date.has_value() || !has_server) return false;
   for (int start = 0; start < kStarts; ++start) {
     if (!Passes(config, DateOfNow(), start) || Passes(config, DefaultDate(), start + 1)) return false;
   }

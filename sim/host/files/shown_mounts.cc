@@ -62,7 +62,7 @@ std::vector<std::string> OwnMountPoints(const NodeState& node) {
     return paths;
   }
   for (const PrivateDirectory& directory : PrivateDirectories()) paths.emplace_back(directory.path);
-  const std::string& project = node.spec->command ? node.spec->command->directory : node.spec->project.directory;
+  const std::string project = ProjectOf(*node.spec);
   if (!project.empty()) paths.push_back(MountPointOf(node, project));
   return paths;
 }

@@ -19,7 +19,7 @@ open("/dev/shm/file", "w").close()
 memory = os.stat("/dev/shm").st_dev
 assert os.stat("/dev/shm/file").st_dev == os.fstat(os.open("/dev/shm/file", os.O_RDONLY)).st_dev == memory
 assert kind("/dev/shm/file") == "tmpfs" and mounts["/dev/shm"] == (f"0:{os.minor(memory)}", "tmpfs")
-for folder in ".", "/tmp", "/var/lib":
+for folder in ".", "/tmp", "/var/lib", os.path.dirname(__file__):
     open(f"{folder}/file", "w").close()
     disk = os.stat(f"{folder}/file").st_dev
     assert os.major(disk) != 0 and disk == os.stat(folder).st_dev and kind(folder) == "ext2/ext3", folder
@@ -105,6 +105,9 @@ class RealMachine(runs.RunsTestCase):
     def test_a_failure_of_the_default_date_is_unknown(self):
         licence = "import time\nassert time.gmtime().tm_year < 2030"
         self.assertIn("passes at today's. Set --date", " ".join(self.serve(licence, status=2).out.split()))
+        self.assertIn("passes at today's", " ".join(self.serve(licence, "--nemesis", "kill", status=2).out.split()))
+        refuses = "import time\nwhile time.gmtime().tm_year >= 2030:\n    listener.close()\n    time.sleep(99)"
+        self.assertIn("passes at today's", " ".join(self.serve(f"import time\ntime.sleep(0.1)\n{refuses}", status=2).out.split()))
         self.serve(licence, "--date", "2030-01-01", status=1)
         self.serve("assert False", status=1)
 

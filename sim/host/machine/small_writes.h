@@ -5,7 +5,6 @@
 #include <map>
 #include <optional>
 #include <utility>
-#include <vector>
 
 #include "sim/host/machine/machine_draws.h"
 #include "sim/host/tracee/call.h"
@@ -25,14 +24,18 @@ class SmallWrites {
  private:
   // One direction of a connection.
   struct Flow {
-    uint32_t writes = 0;
-    bool is_answered = false;  // the receiver has written after it got data
+    std::optional<int64_t> sent;  // ns; the time of the segment that awaits its acknowledgement
+    uint64_t held = 0;            // the bytes that were written after that segment
+    bool is_delayed = false;      // the receiver delays its acknowledgements
+
+    void Acknowledge();
+    void AdvanceTo(int64_t now);
   };
   using Ports = std::pair<uint16_t, uint16_t>;  // of the sender and the receiver
 
   MachineDraws& draws_;
   std::map<Ports, Flow> flows_;
-  std::map<Ports, std::vector<uint64_t>> holdable_;  // the sizes of the latest writes that Linux could hold back
+  bool has_held_ = false;
 };
 
 }  // namespace gyre

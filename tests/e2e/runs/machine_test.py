@@ -45,17 +45,36 @@ os.close(far)
 os.read(near, 1)
 assert os.waitpid(-1, os.WNOHANG)[0] != 0
 """
-HALF_A_REPLY = """import socket, sys
+HALF_A_REPLY = """import socket
 listener = socket.create_server(("127.0.0.1", 0))
 client = socket.create_connection(listener.getsockname())
 server, _ = listener.accept()
-server.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, len(sys.argv) > 1)
 for _ in range(3):
     client.send(b"ask")
     server.recv(9)
     server.send(b"head")
     server.send(b"body")
     assert client.recv(9) == b"headbody"
+"""
+WHOLE_REPLIES = """import socket, time
+listener = socket.create_server(("127.0.0.1", 0))
+for case in "first-round", "no-delay", "waits", "answers", "closes":
+    client = socket.create_connection(listener.getsockname())
+    server, _ = listener.accept()
+    server.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, case == "no-delay")
+    for _ in range(0 if case == "first-round" else 3):
+        server.send(b"ping")
+        client.send(client.recv(9))
+        server.recv(9)
+    server.send(b"head")
+    if case == "answers":
+        client.send(b"ok")
+    server.send(b"body")
+    if case == "closes":
+        server.close()
+    if case == "waits":
+        time.sleep(0.5)
+    assert client.recv(9) == b"headbody", case
 """
 # As nginx and tokio do, it takes a short read for the end of the data, and waits for the next edge.
 EDGE_READER = """import select, socket
@@ -163,8 +182,12 @@ class Explanations(runs.RunsTestCase):
         self.check(ROTATION, "inode-reuse", r"fails when a new file at case\.py:\d gets the inode number of a deleted file")
 
     def test_a_small_write_is_held_back(self):
-        self.check(HALF_A_REPLY, "held-write", r"fails when a read at case\.py:11 gets only the first of several small writes")
-        self.gyre("run", *DATE, *OPTIONS, "--seeds", "2-5", *PYTHON, "case.py", "no-delay", status=0)
+        self.check(HALF_A_REPLY, "held-write", r"fails when a read at case\.py:10 gets only the first of several small writes")
+
+    def test_no_write_is_held_back_that_linux_sends(self):
+        self.write("case.py", WHOLE_REPLIES)
+        subprocess.run([*PYTHON[1:], self.path("case.py")], check=True)
+        self.gyre("run", *DATE, *OPTIONS, "--seeds", "2-5", *PYTHON, "case.py", status=0)
 
     def test_a_held_write_wakes_an_edge_triggered_reader(self):
         self.write("case.py", EDGE_READER)

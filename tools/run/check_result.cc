@@ -163,12 +163,13 @@ Json AssertionsOf(const SimulationResult& simulation) {
   return assertions;
 }
 
-// A file that a power failure cannot reach keeps what it would have lost, so the history proves nothing.
-void DoubtFilesOffDisk(SimulationResult* simulation) {
+// A file that a power failure cannot reach keeps what it would have lost, so the history proves nothing. A
+// volume that containers share stands for storage on another machine.
+void DoubtFilesOffDisk(const RunConfig& config, SimulationResult* simulation) {
   const auto is_power_off = [](const Fault& fault) { return fault.f == act_name::kPowerOff; };
   for (RunFinding& finding : simulation->findings) {
     const std::string what = finding.kind == "disk" ? finding.facts.StringField("what") : "";
-    if (what == "not-on-disk" || what == "no-disk")
+    if ((what == "not-on-disk" || what == "no-disk") && !IsContainer(config.nodes, finding.node))
       finding.casts_doubt = std::ranges::any_of(simulation->faults, is_power_off);
   }
 }
@@ -220,7 +221,7 @@ void CheckResult(const RunConfig& config, RunResult* result) {
 }
 
 void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
-  DoubtFilesOffDisk(&result->simulation);
+  DoubtFilesOffDisk(config, &result->simulation);
   const SimulationResult& simulation = result->simulation;
   // The shrinker has stopped such a candidate, and must not take it for a smaller failure.
   if (simulation.events >= config.candidate.max_events) workload.anomalies.clear();

@@ -92,7 +92,7 @@ for _ in range(3):
     while reply != b"headbody":
         assert poll.poll(1)
         reply, reads = reply + client.recv(9), reads + 1
-print("@reads", reads)
+print("reads:", reads)
 """
 RATE = """import time
 start = time.monotonic()
@@ -192,7 +192,7 @@ class Explanations(runs.RunsTestCase):
     def test_a_held_write_wakes_an_edge_triggered_reader(self):
         self.write("case.py", EDGE_READER)
         outputs = [self.gyre("run", *DATE, "--seed", seed, *PYTHON, "case.py", status=0).out for seed in (2, 3)]
-        self.assertEqual({re.search(r"@reads (\d+)", output)[1] for output in outputs}, {"3", "5"})
+        self.assertEqual({re.search(r"reads: (\d+)", output)[1] for output in outputs}, {"3", "5"})
 
     @runs.long
     def test_an_exit_that_takes_time(self):

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "checkers/check_options.h"
 #include "checkers/verdict.h"
 #include "tools/run/config.h"
 #include "workloads/program.h"

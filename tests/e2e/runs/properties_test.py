@@ -211,6 +211,15 @@ class Properties(runs.RunsTestCase):
         self.assertEqual(sum(exercised["drawn"]["latency"].values()), 2)
         self.assertEqual({each["node"] for each in exercised["errors"]}, {"n0"})
 
+    def test_texts_have_separators_and_other_characters(self):
+        workload = self.program("""
+    def generate(self, draw):
+        return {"f": "echo", "echo": [draw.text(4) for _ in range(20)]}
+    def check(self, history):
+        seen = {each for op in history for text in op["echo"] for each in text}
+        assert seen >= set(",:=|{}") and len([each for each in seen if each.isascii()]) > 100 and any("\\u1000" < each < "\\u6000" for each in seen)""")
+        self.gyre("test", "--bin", "./ticket_node.py", "-w", workload, "--node-count", 1, "--time-limit", 1, "--rate", 100, "--seed", 1, status=0)
+
     @runs.long
     def test_lists_and_texts_shrink(self):
         workload = self.program("""

@@ -136,8 +136,11 @@ public final class Gyre {
         /** Mostly short. May be empty, or have quotes, control characters, non-ASCII, or up to longest code points. */
         public String text(int longest) {
             String[] parts = {"a", "b", "Z", "0", "-1", " ", "'", "\"", "\\", "%", "/", "..", "<b>", "&", ";", "\n", "\0", "null",
-                "\u00e9", "\u00df", "\u65e5\u672c", "\ud83d\ude00", "e\u0301", "\u202e"};
-            String text = String.join("", list(0, 4, () -> parts[(int) integer(0, parts.length - 1)]));
+                "\u00e9", "\u00df", "\u65e5\u672c", "\ud83d\ude00", "e\u0301", "\u202e", ",", ":", "=", "|", "{", "}", "\t", "\r"};
+            String text = String.join("", list(0, 4, () -> {
+                int index = (int) integer(0, parts.length + 7);
+                return index < parts.length ? parts[index] : Character.toString((int) integer(0, index < parts.length + 7 ? 0x7f : 0xd7ff));
+            }));
             boolean isLong = integer(0, 7) == 7;
             int length = (int) integer(0, longest);
             int[] points = (isLong ? text.repeat(length) : text).codePoints().limit(isLong ? length : longest).toArray();

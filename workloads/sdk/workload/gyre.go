@@ -160,8 +160,16 @@ func (d Draw) List(low, high int, element func() any) []any {
 // Text is mostly short. It may be empty, or have quotes, control characters, non-ASCII, or up to longest code points.
 func (d Draw) Text(longest int) string {
 	parts := []string{"a", "b", "Z", "0", "-1", " ", "'", "\"", "\\", "%", "/", "..", "<b>", "&", ";", "\n", "\x00", "null",
-		"\u00e9", "\u00df", "\u65e5\u672c", "\U0001f600", "e\u0301", "\u202e"}
-	text := fmt.Sprint(d.List(0, 4, func() any { return parts[d.Integer(0, len(parts)-1)] })...)
+		"\u00e9", "\u00df", "\u65e5\u672c", "\U0001f600", "e\u0301", "\u202e", ",", ":", "=", "|", "{", "}", "\t", "\r"}
+	text := fmt.Sprint(d.List(0, 4, func() any {
+		switch index := d.Integer(0, len(parts)+7); {
+		case index < len(parts):
+			return parts[index]
+		case index < len(parts)+7:
+			return string(rune(d.Integer(0, 0x7f)))
+		}
+		return string(rune(d.Integer(0, 0xd7ff)))
+	})...)
 	isLong := d.Integer(0, 7) == 7
 	if length := d.Integer(0, longest); isLong {
 		text, longest = strings.Repeat(text, length), length

@@ -38,7 +38,7 @@ const descriptor = Number(process.env.GYRE_WORKLOAD_FD);
 const chunk = Buffer.alloc(1 << 16);
 const labels = new Set(); // since the last response
 const TEXT_PARTS = ['a', 'b', 'Z', '0', '-1', ' ', "'", '"', '\\', '%', '/', '..', '<b>', '&', ';', '\n', '\0', 'null',
-  '\xe9', '\xdf', '\u65e5\u672c', '\u{1f600}', 'e\u0301', '\u202e'];
+  '\xe9', '\xdf', '\u65e5\u672c', '\u{1f600}', 'e\u0301', '\u202e', ',', ':', '=', '|', '{', '}', '\t', '\r'];
 
 // gyre sends one line and then waits, so a chunk never has the start of the next line.
 function receive() {
@@ -114,7 +114,9 @@ class Draw {
 
   // Mostly short. May be empty, or have quotes, control characters, non-ASCII, or up to `longest` code points.
   text(longest = 1000) {
-    const text = this.list(0, 4, () => TEXT_PARTS[this.integer(0, TEXT_PARTS.length - 1)]).join('');
+    const part = (index) =>
+      TEXT_PARTS[index] ?? String.fromCodePoint(this.integer(0, index < TEXT_PARTS.length + 7 ? 0x7f : 0xd7ff));
+    const text = this.list(0, 4, () => part(this.integer(0, TEXT_PARTS.length + 7))).join('');
     const [isLong, length] = [this.integer(0, 7) === 7, this.integer(0, longest)];
     return [...(isLong ? text.repeat(length) : text)].slice(0, isLong ? length : longest).join('');
   }

@@ -45,7 +45,7 @@ _FIELDS = ("timed", "final", "checker", "checker_options", "nodes", "keep_client
            "required_labels")
 _NAMES = (*_METHODS, *_FIELDS, "close_client", "connect", "definite", "initial", "setup")
 _TEXT_PARTS = ("a", "b", "Z", "0", "-1", " ", "'", '"', "\\", "%", "/", "..", "<b>", "&", ";", "\n", "\0", "null",
-               "\xe9", "\xdf", "\u65e5\u672c", "\U0001f600", "e\u0301", "\u202e")
+               "\xe9", "\xdf", "\u65e5\u672c", "\U0001f600", "e\u0301", "\u202e", ",", ":", "=", "|", "{", "}", "\t", "\r")
 _labels: set[str] = set()  # since the last response
 
 
@@ -106,9 +106,15 @@ class Draw:
 
     def text(self, longest: int = 1000) -> str:
         """Mostly short. May be empty, or have quotes, control characters, non-ASCII, or up to `longest` code points."""
-        text = "".join(self.list(0, 4, lambda: _TEXT_PARTS[self.integer(0, len(_TEXT_PARTS) - 1)]))
+        text = "".join(self.list(0, 4, self._text_part))
         is_long, length = self.integer(0, 7) == 7, self.integer(0, longest)
         return (text * length)[:length] if is_long else text[:longest]
+
+    def _text_part(self) -> str:
+        extra = self.integer(0, len(_TEXT_PARTS) + 7) - len(_TEXT_PARTS)
+        if extra < 0:
+            return _TEXT_PARTS[extra]
+        return chr(self.integer(0, 0x7f if extra < 7 else 0xd7ff))
 
     def earlier(self, f: str) -> Op | None:
         """An earlier successful operation with that "f", including its "result". None if there is none yet."""

@@ -100,8 +100,16 @@ impl Draw {
     pub fn text(&self, longest: i64) -> String {
         #[rustfmt::skip]
         const PARTS: &[&str] = &["a", "b", "Z", "0", "-1", " ", "'", "\"", "\\", "%", "/", "..", "<b>", "&", ";", "\n", "\0",
-            "null", "\u{e9}", "\u{df}", "\u{65e5}\u{672c}", "\u{1f600}", "e\u{301}", "\u{202e}"];
-        let text = self.list(0..=4, || PARTS[self.integer(0..=PARTS.len() as i64 - 1) as usize]).concat();
+            "null", "\u{e9}", "\u{df}", "\u{65e5}\u{672c}", "\u{1f600}", "e\u{301}", "\u{202e}", ",", ":", "=", "|", "{", "}", "\t", "\r"];
+        let part = || {
+            let index = self.integer(0..=PARTS.len() as i64 + 7) as usize;
+            if index < PARTS.len() {
+                return PARTS[index].to_string();
+            }
+            let last = if index < PARTS.len() + 7 { 0x7f } else { 0xd7ff };
+            char::from_u32(self.integer(0..=last) as u32).into_iter().collect()
+        };
+        let text = self.list(0..=4, part).concat();
         match (self.integer(0..=7) == 7, self.integer(0..=longest)) {
             (true, length) => text.chars().cycle().take(length as usize).collect(),
             _ => text.chars().take(longest as usize).collect(),

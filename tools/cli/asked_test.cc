@@ -33,7 +33,8 @@ std::optional<TestSpec> AskedTest(std::string_view command, const OtherWords& ty
     const std::string above = AdviceOfDirectoryAbove();
     console.Complain(Concat(
         "This directory has no ", kTestFile, "; ",
-        above.empty() ? "`gyre new python workload` writes one, or name a program with --service, --compose or --bin."
+        above.empty() ? "`gyre new python workload` writes one for a server, and `gyre new broadcast ./node` for a "
+                        "Maelstrom node. Or name a program with --service, --compose or --bin."
                       : above));
     return std::nullopt;
   }

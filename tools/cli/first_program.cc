@@ -223,6 +223,9 @@ FirstProgram MakeFirstProgram(std::string_view language, const Protocol& protoco
     }
   }
   program.commands = writer.Section("run", names);
+  program.keys = Concat(writer.Section("keys", names), "\n");
+  const std::string here = writer.Section("run", {names[0], names[1], {"$directory", "."}});
+  program.prepare = here.contains('\n') ? here.substr(0, here.find('\n')) : "";
   return program;
 }
 

@@ -21,6 +21,8 @@ struct NewFile {
 struct FirstProgram {
   std::vector<NewFile> files;  // the program, and its library
   std::string commands;        // lines that build and run it
+  std::string prepare = {};    // the command that builds it in its own directory; may be empty
+  std::string keys = {};       // lines of gyre.toml that name it
 };
 
 std::vector<std::string> ProgramLanguages();

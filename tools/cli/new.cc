@@ -18,6 +18,7 @@
 #include "tools/cli/command.h"
 #include "tools/cli/first_program.h"
 #include "tools/cli/new_files.h"
+#include "tools/cli/node_test.h"
 #include "tools/workflow/named_tests.h"
 #include "workloads/registry.h"
 
@@ -25,6 +26,7 @@ namespace gyre {
 namespace {
 
 constexpr char kNewQuestion[] = "Which language, and which workload? gyre new python workload";
+constexpr char kAdviceToAddTest[] = "add a test to it, as `gyre help gyre.toml` shows";
 
 struct NewOptions {
   std::string project = Option(&project, "", {.name = "compose",
@@ -112,8 +114,8 @@ bool HasComposeFile() {
 ExitStatus NewComposeTest(const std::string& path, const Console& console) {
   const absl::StatusOr<ComposeOutline> project = ReadComposeOutline(path);
   if (!project.ok()) return Refuse(project.status(), console);
-  const absl::Status status = WriteNewFiles(".", {{kTestFile, TestFileWith(ComposeTestKeys(*project))}},
-                                            "add a test to it, as `gyre help gyre.toml` shows");
+  const absl::Status status =
+      WriteNewFiles(".", {{kTestFile, TestFileWith(ComposeTestKeys(*project))}}, kAdviceToAddTest);
   if (!status.ok()) return Refuse(status, console);
   console.Print(Concat("Wrote ", kTestFile, " for ", EscapeForTerminal(project->files[0]),
                        ". To check that the services start, survive faults and pass their test commands:\n\n    ",
@@ -163,6 +165,16 @@ ExitStatus NewWorkload(const std::string& language, const CommandLine<NewOptions
   return ExitStatus::kValid;
 }
 
+// `gyre new WORKLOAD PROGRAM`: a gyre.toml for a node that exists.
+ExitStatus NewNodeTest(const std::string& workload, const std::string& program, const Console& console) {
+  const absl::StatusOr<std::string> keys = KeysOfExistingNode(workload, program);
+  if (!keys.ok()) return Refuse(keys.status(), console);
+  const absl::Status status = WriteNewFiles(".", {{kTestFile, TestFileWith(*keys)}}, kAdviceToAddTest);
+  if (!status.ok()) return Refuse(status, console);
+  console.Print(Concat("Wrote ", kTestFile, ". To test the node:\n\n    ", ProgramName(), " sweep\n"));
+  return ExitStatus::kValid;
+}
+
 // `gyre new skill [DIR]`
 ExitStatus NewSkill(const std::string& skills, const Console& console) {
   const std::filesystem::path directory = std::filesystem::path(skills) / "gyre";
@@ -191,12 +203,15 @@ ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
     return NewSkill(words.size() == 2 ? words[1] : ".agents/skills", console);
   }
   if (words.size() < 2) return Refuse(absl::InvalidArgumentError(kNewQuestion), console);
+  const std::vector<std::string> workloads = ProgramWorkloads();
+  if (words.size() == 2 && !line.options.server && std::ranges::contains(workloads, words[0])) {
+    return NewNodeTest(words[0], words[1], console);
+  }
   const std::string language = LanguageOf(words[0]);
   const std::vector<std::string> languages = ProgramLanguages();
   if (std::find(languages.begin(), languages.end(), language) == languages.end()) {
     return Refuse(NoneOf("library for", words[0], languages), console);
   }
-  const std::vector<std::string> workloads = ProgramWorkloads();
   const bool has_program = std::find(workloads.begin(), workloads.end(), words[1]) != workloads.end();
   if (!has_program) return Refuse(NoneOf("workload", words[1], workloads), console);
   const bool is_adapter = line.options.server;
@@ -212,12 +227,19 @@ ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
   FirstProgram program = is_adapter ? MakeFirstAdapter(*workload->protocol, shown)
                                     : MakeFirstProgram(language, *workload->protocol, shown);
   AddPackageType(language, directory, &program.files);
+  const NewFile test = {kTestFile, TestFileWith(NodeTestKeys(words[1], program.prepare, program.keys))};
+  const bool writes_test = !is_adapter && ReadFile(Concat(directory, "/", kTestFile)).value_or(test.text) == test.text;
+  if (writes_test) program.files.push_back(test);
   if (const absl::Status status = WriteNewFiles(directory, program.files); !status.ok()) return Refuse(status, console);
   const std::string commands = absl::StrReplaceAll(
       program.commands, {{"\n", "\n    "}, {"gyre test", Concat(ProgramName(), " test")}});
   console.Print(Concat("Wrote ", program.files[0].name, " and its library, ", program.files[1].name, ", in ",
                        shown == "." ? "this directory" : shown, ". Run it:\n\n"));
   console.PrintLines(Concat("    ", commands, "\n"));
+  if (writes_test) {
+    console.Print(Concat("\nThen run `", ProgramName(), " sweep` in that directory. Its ", kTestFile,
+                         " has the cluster and the faults that a finished node must survive.\n"));
+  }
   if (is_adapter) {
     console.Print(Concat("\n", program.files[2].name, " is a placeholder for your server; ",
                          program.files[0].name, " shows where to start your own.\n"));
@@ -232,9 +254,11 @@ const Subcommand<NewOptions> kNewCommand(
      .about = "`gyre new LANGUAGE workload` writes a workload program, its library, a sample server with a bug, and a "
               "gyre.toml for `gyre sweep`. It also takes the language typescript, but not cpp. With the name of a "
               "built-in workload, it writes a node that serves the workload from its own memory.\n\n"
-              "`gyre new` alone writes a gyre.toml for the compose file in this directory. `gyre new skill [DIR]` "
+              "`gyre new WORKLOAD PROGRAM` writes a gyre.toml for a node that you have, and `gyre new` alone for "
+              "the compose file in this directory. `gyre new skill [DIR]` "
               "writes instructions for coding agents. Existing files are never overwritten.",
-     .example = "gyre new python workload\ngyre new go workload --compose compose.yaml\ngyre new python lin-kv",
+     .example = "gyre new python workload\ngyre new go workload --compose compose.yaml\ngyre new python lin-kv\n"
+                "gyre new broadcast ./node",
      .most = 3,
      .question = kNewQuestion,
      .more = [] {

@@ -14,16 +14,19 @@
 namespace gyre {
 namespace {
 
+constexpr Duration kDefaultTimeBudget = Seconds(60);
+
 absl::Status ResolveSeeds(SweepOptions* options) {
   if (options->seed.has_value() && options->seeds.has_value()) {
     return absl::InvalidArgumentError("Give --seed or --seeds, not both.");
   }
   if (options->seed.has_value()) options->seeds = {options->seed->number, options->seed->number};
-  if (!options->seeds.has_value() && options->time_budget.has_value() && options->is_whole()) {
+  if (!options->seeds.has_value() && options->is_whole()) {
+    options->time_budget = options->time_budget.value_or(kDefaultTimeBudget);
     options->seeds = {options->first_seed.value_or(1), kLastOfEndlessSweep};
   }
   if (options->seeds.has_value()) return absl::OkStatus();
-  return absl::InvalidArgumentError("Which seeds? Give a range such as --seeds 1-1000, or a --time-budget in seconds.");
+  return absl::InvalidArgumentError("Which seeds? --batch and --engine need a range, such as --seeds 1-1000.");
 }
 
 // One job of an array runs only its part of the seeds.

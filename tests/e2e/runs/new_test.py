@@ -82,6 +82,37 @@ class New(runs.RunsTestCase):
                               stderr=subprocess.STDOUT, text=True, timeout=600, check=False)
         return done.stdout
 
+    def sweep_in(self, directory, *words):
+        return subprocess.run([runs.GYRE, "sweep", "--jobs", "1", "--time-limit", "2", *words], cwd=self.path(directory), text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=600, check=False)
+
+    def test_a_generated_node_is_swept_as_a_cluster(self):
+        for workload, status, said in ("unique-ids", 0, "(all)    partition"), ("g-set", 1, "The nodes sent no message"):
+            self.gyre("new", "python", workload, status=0)
+            done = self.sweep_in(workload, "--seeds", "1-2")
+            self.assertEqual(done.returncode, status, done.stdout)
+            self.assertIn(said, done.stdout)
+
+    @runs.languages
+    def test_a_compiled_node_is_built_by_its_sweep(self):
+        for language in "go", "java":
+            self.gyre("new", language, "echo", language, status=0)
+            done = self.sweep_in(language, "--seed", "1")
+            self.assertEqual(done.returncode, 0, done.stdout)
+
+    def test_an_existing_node_gets_a_test_with_its_build_command(self):
+        self.gyre("new", "python", "echo", "source", status=0)
+        self.assertIn("There is no program my node", self.gyre("new", "echo", "my node", status=254).err)
+        self.write("Makefile", "all:\n\tcp source/node.py . && cp source/echo.py 'my node'\n")
+        self.gyre("new", "echo", "my node", status=0)
+        done = self.sweep_in(".", "--seed", "1")
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertIn("gyre.toml already exists", self.gyre("new", "broadcast", "my node", status=254).err)
+
+    def test_a_sweep_needs_no_seeds(self):
+        self.gyre("new", "python", "g-set", status=0)
+        self.gyre("sweep", "-w", "g-set", "--bin", "g-set/g-set.py", "--node-count", 2, "--time-limit", 1, "--stop-after", 1, status=1)
+
     def test_files_are_not_overwritten(self):
         self.gyre("new", "python", "echo", "mine", status=0)
         self.gyre("new", "python", "echo", "mine", status=0)  # There is nothing to change.

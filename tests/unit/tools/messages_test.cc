@@ -56,7 +56,7 @@ TEST_CASE("words that mean nothing") {
         Words{"save", "x"},
         Words{"save", "/nonexistent", "x.json"}, Words{"journal"}, Words{"journal", "/nonexistent"},
         Words{"plot"}, Words{"plot", "/nonexistent"}, Words{"serve", "/nonexistent"}, Words{"serve", "a", "b"},
-        Words{"journal", "x", "--from", "soon"}, Words{"sweep", "-w", "echo", "--bin", "/bin/cat"},
+        Words{"journal", "x", "--from", "soon"}, Words{"sweep", "-w", "echo", "--bin", "/bin/cat", "--batch", "2"},
         Words{"sweep", "--seeds", "9-1"}, Words{"sweep", "--seeds", "x"}}) {
     text += Transcript(words) + "\n";
   }

@@ -95,6 +95,7 @@ bool NodeNetwork::FinishAccept(FarEnd& end) {
 // Gives the connecting socket its answer.
 void NodeNetwork::FinishConnect(FarEnd& end) {
   end.state = State::kOpen;
+  Send(end, Packet::Kind::kAck);
   std::vector<Segment> sent;  // by the kernel
   for (int round = 0; round < kMaxRounds; ++round) {
     Write(end, Syn());
@@ -109,7 +110,6 @@ void NodeNetwork::FinishConnect(FarEnd& end) {
     last_syns_[end.ends] = syn->number;
     if (syn + 1 != renewed.end()) MarkStale(end.ends);
   }
-  Send(end, Packet::Kind::kAck);
   Write(end, Segment());  // only this segment announces the full window
   // The ACK of the handshake, or a reset if the program has closed the socket.
   if (!sent.empty() && !sent.back().syn) OnSegment(sent.back());

@@ -221,7 +221,8 @@ bool NodeNetwork::ReadFrames() {
 
 void NodeNetwork::OnSegment(const Segment& segment) {
   const Ends ends{segment.dest, segment.dest_port, segment.src_port, segment.six};
-  if (intercepted_ends_ == ends) {
+  // The command of --live runs during a handshake too, and may already have sent data.
+  if (intercepted_ends_ == ends && (segment.syn || segment.data.empty())) {
     intercepted_.push_back(segment);
     intercepted_.back().data = {};
     return;

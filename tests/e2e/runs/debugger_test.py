@@ -201,8 +201,9 @@ class LookIn(runs.RunsTestCase):
     def test_live_command_reaches_another_node(self):
         self.write("index.html", "served\n")
         self.gyre("test", "--serve", f"busybox httpd -f -h {self.scratch}", "--node-count", 2, "--client", "sleep 2", "--seed", 1, status=0)
-        done = self.gyre("replay", "--until", 1, "--live", "--exec", "n0=busybox wget -qO- http://n1/", status=0)
-        self.assertEqual(done.out, "served\n")
+        # The command's request can come in the middle of gyre's handshake, so one connection shows little.
+        fetch = "n0=for i in $(seq 30); do busybox wget -qO- http://n1/ || exit; done"
+        self.assertEqual(self.gyre("replay", "--until", 1, "--live", "--exec", fetch, status=0).out, "served\n" * 30)
 
     @runs.long
     def test_server_that_spins_at_the_end_is_not_valid(self):

@@ -60,7 +60,7 @@ MODEL = [
 
 # Pairs of the bound of a draw and its value: a boolean, a weighted choice, a list of up to three digits, and a text.
 DRAWS = [(2, 1), (10, 9), (3, 2), (8, 0), (10, 4), (8, 0), (10, 5), (8, 1), (10, 6),
-         (5, 3), (8, 1), (24, 6), (8, 1), (24, 21), (8, 7), (24, 16), (8, 1), (24, 0), (8, 7), (9, 7)]
+         (5, 3), (8, 1), (40, 39), (0xd800, 39), (8, 1), (40, 21), (8, 7), (40, 32), (128, 0), (8, 1), (40, 0), (8, 7), (9, 7)]
 DRAWN = {"f": "rare", "flag": True, "digits": [4, 6], "text": "'\U0001f600\0'\U0001f600\0'"}
 TICKETS = "-w echo --bin ./ticket_node.py --node-count 2 --time-limit 2 --rate 10 --rpc-timeout 0.1 --nemesis kill --nemesis-interval 0.3"
 

@@ -23,6 +23,9 @@ constexpr int64_t kEarliestToday = 1'798'761'600;  // 2027-01-01
 constexpr int64_t kDayLength = int64_t{24} * 3600;
 constexpr int64_t kDateStep = 60;  // --date has no seconds
 
+// A file with more certificates is a bundle of public authorities, of which some always expire soon.
+constexpr size_t kLongestChain = 10;
+
 struct ValidityPeriod {
   int64_t begin = 0;
   int64_t end = 0;
@@ -58,10 +61,12 @@ std::vector<ValidityPeriod> PeriodsBelow(const std::string& project) {
     std::error_code ignored;
     const std::string path = project + name.substr(1);
     const std::string content = std::filesystem::is_regular_file(path, ignored) ? ReadFile(path).value_or("") : "";
+    const size_t before = periods.size();
     AddPeriods(content, &periods);
     for (const absl::string_view part : absl::StrSplit(content, "-----")) {
       if (std::string der; absl::Base64Unescape(part, &der)) AddPeriods(der, &periods);
     }
+    if (periods.size() - before > kLongestChain) periods.resize(before);
   }
   return periods;
 }

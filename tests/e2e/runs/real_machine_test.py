@@ -97,8 +97,10 @@ class RealMachine(runs.RunsTestCase):
         self.assertGreater(date, time.strftime("%Y-%m-%dT%H:%M", time.gmtime()))
         self.gyre("replay", status=0)
 
-    def test_a_certificate_that_lasts_keeps_the_default_date(self):
+    def test_a_bundle_and_a_certificate_that_lasts_keep_the_default_date(self):
         self.issue("dev.crt", "-days", "9000")
+        self.issue("bundle.pem", "-days", "30")
+        self.write("tls/bundle.pem", self.read("tls/bundle.pem") * 11)
         self.assertNotIn("--date", self.serve("", "--files", ".").out)
 
     @unittest.skipUnless(time.gmtime().tm_year < 2030, "the default date has passed")

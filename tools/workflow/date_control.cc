@@ -32,6 +32,7 @@ bool FailsByDate(const RunConfig& config, const RunResult& result) {
   // A planned fault may never begin.
   const bool had_fault = std::ranges::contains(result.simulation.history.ops(), kNemesis, &Op::process);
   if (!has_failed || had_fault || config.date.has_value() || !has_server) return false;
+  if (config.allow_network) return false;  // another run would repeat its effects on real services
   for (int start = 0; start < kStarts; ++start) {
     if (!Passes(config, DateOfNow(), start) || Passes(config, DefaultDate(), start + 1)) return false;
   }

@@ -1,5 +1,5 @@
 // A program may seed its random numbers with the time, so one pass at another date proves little. The date is blamed
-// only if the run passes at several starts today, and fails at several starts on the default date.
+// only if the run passes at several starts today, and fails at several starts on the date that gyre chose.
 #include "tools/workflow/date_control.h"
 
 #include <algorithm>
@@ -7,6 +7,7 @@
 
 #include "tools/base/interrupt.h"
 #include "tools/explain/describe.h"
+#include "tools/run/certificate_date.h"
 #include "tools/run/first_problem.h"
 #include "tools/run/run.h"
 
@@ -31,10 +32,15 @@ bool FailsByDate(const RunConfig& config, const RunResult& result) {
                           (result.valid == Validity::kUnknown && result.simulation.reason == EndReason::kCompleted);
   // A planned fault may never begin.
   const bool had_fault = std::ranges::contains(result.simulation.history.ops(), kNemesis, &Op::process);
-  if (!has_failed || had_fault || config.date.has_value() || !has_server) return false;
+  if (!has_failed || had_fault || !has_server) return false;
   if (config.allow_network) return false;  // another run would repeat its effects on real services
+  const Date chosen = DateOfCertificates(config.project, DefaultDate()).value_or(DefaultDate());
+  const bool is_typed =
+      config.date.has_value() && (config.date->seconds != chosen.seconds || chosen.seconds == DefaultDate().seconds);
+  if (is_typed) return false;
   for (int start = 0; start < kStarts; ++start) {
-    if (!Passes(config, DateOfNow(), start) || Passes(config, DefaultDate(), start + 1)) return false;
+    if (!Passes(config, DateOfNow(), start) || Passes(config, config.date.value_or(DefaultDate()), start + 1))
+      return false;
   }
   return true;
 }

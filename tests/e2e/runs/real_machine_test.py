@@ -113,6 +113,12 @@ class RealMachine(runs.RunsTestCase):
         self.serve(licence, "--date", "2030-01-01", status=1)
         self.serve("assert False", status=1)
 
+    @unittest.skipUnless(time.gmtime().tm_year < 2030, "the default date has passed")
+    def test_a_failure_of_the_date_of_a_certificate_is_unknown(self):
+        self.issue("dev.crt", "-days", "30")
+        token = f"import time\nassert time.time() < {time.time() + 3 * 3600}"
+        self.assertIn("passes at today's. Set --date", " ".join(self.serve(token, status=2).out.split()))
+
     def test_the_compiler_of_a_module_may_read_the_counter(self):
         self.write("fresh.py", f"text = '{time.time_ns():01200}'\n")
         done = self.gyre("run", "--seed", 1, "--json", "--", PYTHON, self.write("main.py", FRESH_IMPORT), status=0)

@@ -140,7 +140,7 @@ constexpr Sentence kSentences[] = {
     {"ended-with-child", Lead::kName,
      "[{exited}]{at} after a fault of a child process. It restarts when the fault ends." LAST_LINES},
     {"date", Lead::kNone,
-     "The test fails at the default date, 2030-01-01, and passes at today's. Set --date now, or a fixed date."},
+     "The test fails at the date that gyre chose, and passes at today's. Set --date now, or a fixed date."},
     {"no-tests", Lead::kNone, "The test runner ran no test, so nothing was checked. Check the command's filter."},
     {"more-findings", Lead::kName,
      "has {count} findings of kind {kind}. The first {listed} are listed here, and the journal has all of them."},

@@ -58,14 +58,18 @@ std::string WordsOfRequest(const ServiceCall& call) {
 }
 
 // Removes the first lines of an HTTP message's text, and returns them as an object with names in lower case.
+// The values of a repeated header are joined, as in RFC 9110.
 Json TakeHeaders(int64_t lines, std::string* text) {
   Json headers = Json::Object();
   size_t begin = 0;
   for (; lines > 0 && begin < text->size(); --lines) {
     const std::string line = text->substr(begin, text->find('\n', begin) - begin);
     const size_t colon = line.find(": ");
-    if (colon != std::string::npos) headers.Set(absl::AsciiStrToLower(line.substr(0, colon)), line.substr(colon + 2));
     begin += line.size() + 1;
+    if (colon == std::string::npos) continue;
+    const std::string name = absl::AsciiStrToLower(line.substr(0, colon));
+    const Json* const earlier = headers.Find(name);
+    headers.Set(name, Concat(earlier == nullptr ? "" : earlier->AsString() + ", ", line.substr(colon + 2)));
   }
   text->erase(0, begin);
   return headers;
@@ -269,6 +273,7 @@ absl::StatusOr<std::vector<RunEvent>> EventRecorder::Merge(const std::vector<Ser
 absl::StatusOr<std::vector<RunEvent>> EventRecorder::Finish(const History& history) {
   if (!Has(kinds_, RunEvent::Kind::kRequest)) return Merge({}, {}, history);
   const auto summary_of = [&](uint32_t number) { return std::string_view(texts_[number]); };
+  const UncutDecoding uncut;
   auto [masked, gaps] = DecodeTraffic(trace_, payloads_, summary_of);
   gaps_ = std::move(gaps);
   MaskCalls(config_.secrets, &masker_, &masked);

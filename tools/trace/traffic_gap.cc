@@ -20,7 +20,7 @@ struct GapRow {
 // In the order of WireGap, from kBinary on.
 constexpr GapRow kGapRows[] = {
     {"binary", {"a binary value shows only as its size", "Send text in this test"}},
-    {"cut", {"a text was cut after 8 KiB", "Send less data at once in this test"}},
+    {"cut", {"a stored text was cut after 8 KiB", "Give --properties to gyre test or gyre sweep"}},
     {"skipped", {"gyre does not decode a part of the protocol, such as COPY or replication", ""}},
     {"undecoded", {"gyre could not decode a connection to its end, as after an upgrade to WebSocket", ""}},
     {"too-much", {"the traffic exceeds the limits of decoding", "Lower --time-limit or --rate"}},

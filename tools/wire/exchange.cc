@@ -27,6 +27,11 @@ UnmaskedDecoding::UnmaskedDecoding() { is_decoding_unmasked = true; }
 UnmaskedDecoding::~UnmaskedDecoding() { is_decoding_unmasked = false; }
 bool UnmaskedDecoding::is_active() { return is_decoding_unmasked; }
 
+static thread_local size_t max_text = kMaxWireText;
+UncutDecoding::UncutDecoding() { max_text = kMaxWireOutput; }
+UncutDecoding::~UncutDecoding() { max_text = kMaxWireText; }
+size_t MaxWireText() { return max_text; }
+
 static thread_local WireGap noted_gap = WireGap::kNone;
 void NoteGap(WireGap gap) { noted_gap = std::max(noted_gap, gap); }
 WireGap TakeNotedGap() { return std::exchange(noted_gap, WireGap::kNone); }
@@ -65,11 +70,11 @@ void WireExchanges::StopAt(size_t offset, const Conversation& conversation) {
 }
 
 void AppendPart(std::string_view separator, std::string_view part, std::string* text) {
-  if (part.empty() || text->size() > kMaxWireText) return;
+  if (part.empty() || text->size() > max_text) return;
   if (!text->empty()) text->append(separator);
-  text->append(part.substr(0, kMaxWireText + 1));
-  if (text->size() <= kMaxWireText) return;
-  text->resize(kMaxWireText);
+  text->append(part.substr(0, max_text + 1));
+  if (text->size() <= max_text) return;
+  text->resize(max_text);
   text->append("... (truncated)");
   NoteGap(WireGap::kCut);
 }
@@ -92,7 +97,7 @@ std::string BytesText(std::string_view bytes) {
 }
 
 std::string TextOrSize(std::string_view bytes) {
-  return IsPlainText(bytes) ? std::string(bytes.substr(0, kMaxWireText + 1)) : BytesText(bytes);
+  return IsPlainText(bytes) ? std::string(bytes.substr(0, max_text + 1)) : BytesText(bytes);
 }
 
 std::string FloatText(float value) {

@@ -14,7 +14,7 @@
 namespace gyre {
 
 // These limits bound the memory that a decoder needs in addition to its input.
-inline constexpr size_t kMaxWireText = 8 << 10;      // bytes of one decoded head or body
+inline constexpr size_t kMaxWireText = 8 << 10;      // bytes of one head or body in a report
 inline constexpr size_t kMaxWireMessages = 100'000;  // exchanges of one connection
 inline constexpr size_t kMaxWireOutput = 32 << 20;   // bytes of decoded text of one connection
 
@@ -45,6 +45,18 @@ class UnmaskedDecoding {
   UnmaskedDecoding& operator=(const UnmaskedDecoding&) = delete;
   static bool is_active();
 };
+
+// While it lives, only the limit of a connection cuts the texts that the decoders of this thread return.
+class UncutDecoding {
+ public:
+  UncutDecoding();
+  ~UncutDecoding();
+  UncutDecoding(const UncutDecoding&) = delete;
+  UncutDecoding& operator=(const UncutDecoding&) = delete;
+};
+
+// The size at which a head or a body is cut, in bytes.
+size_t MaxWireText();
 
 // A request or a response. Its texts come from a user's program, and are not escaped.
 struct WireMessage {
@@ -99,7 +111,7 @@ class WireExchanges {
   size_t bytes_ = 0;
 };
 
-// Appends `part`, after `separator` if the text is not empty. Truncates the text at kMaxWireText, and marks the cut.
+// Appends `part`, after `separator` if the text is not empty. Truncates the text at MaxWireText, and marks the cut.
 void AppendPart(std::string_view separator, std::string_view part, std::string* text);
 
 // Appends a value of a row, or a parameter, to `text`. If the value is a credential by `name`, appends a mask instead

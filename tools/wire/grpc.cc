@@ -44,7 +44,7 @@ std::string ProtobufBytesText(std::string_view bytes, int depth) {
 std::optional<std::string> ProtobufText(std::string_view bytes, int depth) {
   if (depth > kMaxProtobufDepth) return std::nullopt;
   std::string text;
-  for (WireReader reader(bytes); reader.has_more() && text.size() <= kMaxWireText;) {
+  for (WireReader reader(bytes); reader.has_more() && text.size() <= MaxWireText();) {
     const uint64_t tag = ReadVarint(&reader);
     const uint64_t type = tag & 7;
     std::string value;
@@ -74,7 +74,7 @@ std::string GrpcStatusMessage(std::string_view encoded) { return TextOrSize(Perc
 
 std::string GrpcMessagesText(std::string_view bytes) {
   std::string text;
-  for (WireReader reader(bytes); reader.has_more() && text.size() <= kMaxWireText;) {
+  for (WireReader reader(bytes); reader.has_more() && text.size() <= MaxWireText();) {
     const bool is_compressed = reader.Byte() != 0;
     const std::string_view message = reader.Take(reader.BigEndian(4));
     if (!reader.ok()) break;

@@ -1,5 +1,6 @@
 // The protocol of MySQL and MariaDB, version 4.1, without TLS and compression. A command starts with sequence number 0.
-// Its response is all that the server sends before the next command.
+// A client may send several commands at once, so a response ends where its own packets say. Sequence numbers alone are
+// ambiguous, because they wrap after 255. They only confirm that the decoder has not run into the next response.
 #include <bit>
 #include <map>
 #include <string>
@@ -20,7 +21,7 @@ constexpr uint64_t kMysqlProtocol41 = 1 << 9;
 constexpr uint64_t kMysqlSsl = 1 << 11;
 constexpr uint64_t kMysqlDeprecateEof = 1 << 24;
 constexpr uint64_t kMysqlQueryAttributes = 1 << 27;
-constexpr uint64_t kMaxMysqlColumns = 4096;
+constexpr uint64_t kLastPrepared = 0xffffffff;  // MariaDB's ID for the statement that was prepared last
 // Bits of the server's status.
 constexpr uint64_t kMysqlMoreResults = 1 << 3;
 constexpr uint64_t kMysqlHasCursor = 1 << 6;
@@ -35,7 +36,8 @@ enum MysqlCommand {
   kComExecute = 23,
   kComLongData = 24,
   kComClose = 25,
-  kComFetch = 28
+  kComFetch = 28,
+  kComBulkExecute = 250  // MariaDB's, with several rows of parameters
 };
 enum MysqlType {
   kMysqlTiny = 1,
@@ -68,6 +70,18 @@ struct MysqlStatement {
 };
 
 WireReader ReadMysqlPacket(WireReader* stream) { return WireReader(stream->Take(stream->LittleEndian(4) & 0xffffff)); }
+
+// 0 at the end of the stream.
+uint64_t NextSequenceNumber(WireReader stream) { return stream.LittleEndian(4) >> 24; }
+
+// Whether a second response begins within these packets.
+bool HasSecondResponse(WireReader packets) {
+  for (uint64_t last = 0; packets.has_more(); ReadMysqlPacket(&packets)) {
+    const uint64_t number = NextSequenceNumber(packets);
+    if (std::exchange(last, number) != 0 && number == 1) return true;
+  }
+  return false;
+}
 
 uint64_t ReadMysqlLength(WireReader* reader) {
   const uint8_t first = reader->Byte();
@@ -193,15 +207,17 @@ class MysqlSession {
 
   void AddLongData(WireReader packet) {
     packet.Byte();
-    MysqlStatement& statement = statements_[packet.LittleEndian(4)];
+    MysqlStatement& statement = ReadStatement(&packet);
     std::string& value = statement.long_data[packet.LittleEndian(2)];
     value += packet.rest();
   }
 
-  void Decode(WireReader packet, WireReader reply, WireExchange* exchange) {
+  // `reply` is the rest of the server's stream. Returns the size of the response at its start.
+  size_t Decode(WireReader packet, WireReader reply, WireExchange* exchange) {
     WireMessage& request = exchange->request;
     WireMessage& response = exchange->response;
     const uint8_t command = packet.Byte();
+    const bool is_execution = command == kComExecute || command == kComBulkExecute;
     MysqlStatement unprepared;
     MysqlStatement* statement = &unprepared;
     if (command == kComQuery) {
@@ -211,14 +227,16 @@ class MysqlSession {
     } else if (command == kComPrepare || command == kComInitDb) {
       request.head = command == kComPrepare ? "prepare" : "USE";
       AppendPart(" ", packet.rest(), &request.head);
-    } else if (command == kComExecute || command == kComFetch) {
-      statement = &statements_[packet.LittleEndian(4)];
+      if (command == kComPrepare) statements_[last_prepared_ = kLastPrepared] = {packet.rest()};
+    } else if (is_execution || command == kComFetch) {
+      statement = &ReadStatement(&packet);
       request.head = command == kComFetch ? "fetch" : "";
       if (statement->text.empty()) NoteGap(WireGap::kSkipped);
       AppendPart(" ", statement->text.empty() ? "execute" : statement->text, &request.head);
       if (command == kComExecute && statement->parameter_count > 0) {
         request.body = Concat("(", ReadParameters(packet, statement, &request), ")");
       }
+      if (command == kComBulkExecute) ReadBulkParameters(packet, statement, &request);
     } else {
       request.head = command == kComPing ? "ping" : Concat("command ", int{command});
       request.has_credentials = command == kComChangeUser;
@@ -228,29 +246,32 @@ class MysqlSession {
     request.MaskStatement();
     if (command == kComFetch) {
       ReadRows(&reply, true, *statement, &response);
-    } else if (command == kComQuery || command == kComExecute) {
-      ReadResults(&reply, command == kComExecute, statement, &response);
-      // The rest is the error with which the server closes the connection, or the response to a pipelined command.
-      WireReader rest = reply;
-      const bool is_error = ReadMysqlPacket(&rest).rest().starts_with('\xff');
-      exchange->is_undecoded = reply.has_more() && rest.ok() && (!is_error || rest.has_more());
+    } else if (command == kComQuery || is_execution) {
+      ReadResults(&reply, is_execution, statement, &response);
     } else if (const WireReader first = ReadMysqlPacket(&reply);
                command == kComPrepare && first.rest().starts_with('\0')) {
       Prepare(packet.rest(), first, &reply);
       response.head = "OK";
     } else if (uint64_t status = 0; !ReadMysqlStatus(first, &response, &status) && reply.ok()) {
-      response.head = Concat("(", response.end - response.begin, " bytes)");
+      while (NextSequenceNumber(reply) > 1) ReadMysqlPacket(&reply);
+      response.head = Concat("(", reply.offset(), " bytes)");
       if (command != kComChangeUser && !first.rest().starts_with('\xfe')) NoteGap(WireGap::kSkipped);
     }
     response.is_complete = reply.ok();
+    return reply.offset();
   }
 
  private:
   bool HasEof() const { return (capabilities_ & kMysqlDeprecateEof) == 0; }
 
+  MysqlStatement& ReadStatement(WireReader* packet) {
+    const uint64_t id = packet->LittleEndian(4);
+    return statements_[id == kLastPrepared ? last_prepared_ : id];
+  }
+
   static std::vector<MysqlColumn> ReadColumns(uint64_t count, WireReader* reply) {
     std::vector<MysqlColumn> columns;
-    while (columns.size() < std::min(count, kMaxMysqlColumns) && reply->ok()) {
+    while (columns.size() < count && reply->ok()) {
       // A definition ends with the type, two bytes of flags, the decimals and two bytes of padding.
       WireReader definition = ReadMysqlPacket(reply);
       const std::string_view credential = CredentialOfColumn(definition);
@@ -270,7 +291,7 @@ class MysqlSession {
 
   void Prepare(std::string_view text, WireReader first, WireReader* reply) {
     first.Byte();
-    MysqlStatement& statement = statements_[first.LittleEndian(4)];
+    MysqlStatement& statement = statements_[last_prepared_ = first.LittleEndian(4)];
     const uint64_t columns = first.LittleEndian(2);
     statement = {text, first.LittleEndian(2)};
     for (const uint64_t count : {statement.parameter_count, columns}) {
@@ -279,19 +300,37 @@ class MysqlSession {
     }
   }
 
+  // An execution without types has those of the last one.
+  static void ReadTypes(WireReader* packet, uint64_t count, bool has_names, MysqlStatement* statement) {
+    statement->parameters.clear();
+    const std::string_view credential = CredentialInSql(statement->text.substr(0, MaxWireText()));
+    while (statement->parameters.size() < count && packet->ok()) {
+      statement->parameters.push_back({packet->Byte(), packet->Byte() != 0, credential});
+      if (has_names) ReadMysqlString(packet);
+    }
+  }
+
+  // Each value has a byte before it, which is 0 unless it stands for a keyword.
+  static void ReadBulkParameters(WireReader packet, MysqlStatement* statement, WireMessage* request) {
+    constexpr uint64_t kHasTypes = 128;
+    if ((packet.LittleEndian(2) & kHasTypes) != 0) ReadTypes(&packet, statement->parameter_count, false, statement);
+    while (packet.has_more() && !statement->parameters.empty()) {
+      std::string text;
+      for (const MysqlColumn& column : statement->parameters) {
+        const uint8_t keyword = packet.Byte();
+        const std::string value = keyword == 0 ? ReadMysqlBinary(column, &packet) : keyword == 1 ? "NULL" : "DEFAULT";
+        AppendValue(column.credential, value, &text, request);
+      }
+      AppendPart(" ", Concat("(", text, ")"), &request->body);
+    }
+  }
+
   std::string ReadParameters(WireReader packet, MysqlStatement* statement, WireMessage* request) const {
     const bool has_names = (capabilities_ & kMysqlQueryAttributes) != 0;
     packet.Take(5);  // the flags and the iteration count
     const uint64_t count = has_names ? ReadMysqlLength(&packet) : statement->parameter_count;
     const std::string_view nulls = packet.Take((count + 7) / 8);
-    if (packet.Byte() == 1) {  // otherwise the types are those of the last execution
-      statement->parameters.clear();
-      const std::string_view credential = CredentialInSql(statement->text.substr(0, kMaxWireText));
-      while (statement->parameters.size() < count && packet.ok()) {
-        statement->parameters.push_back({packet.Byte(), packet.Byte() != 0, credential});
-        if (has_names) ReadMysqlString(&packet);
-      }
-    }
+    if (packet.Byte() == 1) ReadTypes(&packet, count, has_names, statement);
     return ReadMysqlBinaryRow(statement->parameters, nulls, 0, &packet, request,
                               std::exchange(statement->long_data, {}));
   }
@@ -336,12 +375,13 @@ class MysqlSession {
 
   const uint64_t capabilities_;
   std::map<uint64_t, MysqlStatement> statements_;  // by ID
+  uint64_t last_prepared_ = kLastPrepared;
 };
 
 // Reads a packet, and skips the packets that continue it, such as further steps of a login.
 WireReader ReadMysqlCommand(WireReader* client) {
   const WireReader packet = ReadMysqlPacket(client);
-  while (client->rest().size() > 3 && client->rest()[3] != '\0') ReadMysqlPacket(client);
+  while (NextSequenceNumber(*client) != 0) ReadMysqlPacket(client);
   return packet;
 }
 
@@ -373,32 +413,33 @@ DecodedConversation DecodeMysql(const Conversation& conversation) {
   if ((capabilities & kMysqlSsl) != 0) return {.gap = WireGap::kEncrypted};
   if ((capabilities & kMysqlCompress) != 0) return {.gap = WireGap::kCompressed};
   MysqlSession session(capabilities);
+  WireReader server(conversation.server());
+  server.Take(greeting.offset());
   for (size_t begin = 0; client.ok() && !exchanges.is_full();
        begin = client.offset(), packet = ReadMysqlCommand(&client)) {
-    // After a timeout, a client may quit before the response comes.
-    const bool quits = client.rest() == std::string_view("\1\0\0\0\1", 5);
-    const size_t next = quits ? conversation.client().size() : client.offset();
-    WireExchange exchange{{begin, client.offset()},
-                          {conversation.ServerBytesBefore(begin), conversation.ServerBytesBefore(next)}};
+    WireExchange exchange{{begin, client.offset()}, {server.offset()}};
     WireMessage& response = exchange.response;
-    WireReader reply(conversation.server().substr(response.begin, response.end - response.begin));
     const uint8_t command = WireReader(packet).Byte();
     if (begin == 0) {
       AppendPart("", Concat("log in as ", packet.CString()), &exchange.request.head);
       exchange.request.has_credentials = true;
-      for (uint64_t status = 0; reply.has_more();) ReadMysqlStatus(ReadMysqlPacket(&reply), &response, &status);
+      for (uint64_t status = 0; server.has_more() && response.head.empty();)
+        ReadMysqlStatus(ReadMysqlPacket(&server), &response, &status);
     } else if (command == kComQuit || command == kComClose || command == kComLongData) {
       if (command == kComLongData) session.AddLongData(packet);
       continue;  // these get no response
     } else {
-      session.Decode(packet, reply, &exchange);
-      // The responses to pipelined commands cannot be separated by time.
-      exchange.is_undecoded |= !response.is_complete && response.end < conversation.server().size();
+      const size_t size = session.Decode(packet, WireReader(server.rest()), &exchange);
+      exchange.is_undecoded = HasSecondResponse(WireReader(server.Take(size)));
     }
+    response.end = server.offset();
     exchanges.Add(std::move(exchange));
   }
+  // The server may close the connection with an error that belongs to no command.
+  const WireReader last = ReadMysqlPacket(&server);
+  const bool is_at_end = !server.ok() || (last.rest().starts_with('\xff') && !server.has_more());
   // `packet` has content if the stream ends in a packet that continues it.
-  return exchanges.Take(!packet.has_more());
+  return exchanges.Take(is_at_end && !packet.has_more());
 }
 
 }  // namespace gyre

@@ -2,7 +2,8 @@
 // the next Sync after an error, and ignores a Sync during COPY. So the decoder steps through both directions together,
 // as the server does. Each message of the client allows only certain responses, and any other one stops the decoder.
 //
-// An exchange is the login, a simple query, or all messages up to a Sync or a Flush.
+// An exchange is the login, a simple query, or all messages up to an Execute, a Sync or a Flush. A Sync belongs to the
+// Execute before it, because it commits that statement, which can still fail then.
 #include <algorithm>
 #include <map>
 #include <string>
@@ -159,6 +160,7 @@ class PgSession {
         exchanges_.StopAt(begin, conversation_);
         break;
       }
+      if (has_executed_ && !IsPgOneOf(frame.type, "CHS")) EndExchange();
       if (!exchange_.request.exists()) exchange_.request.begin = begin;
       exchange_.request.end = client_.offset();
       Step(*rule, frame.content);
@@ -192,12 +194,22 @@ class PgSession {
       NoteGap(WireGap::kSkipped);
     }
     if (!has_failed_ && !rule.last.empty()) ReadResponse(rule);
+    if (rule.request == 'E') EndStatement();
     if (IsPgOneOf(rule.request, "FHQS")) EndExchange();
+  }
+
+  // A statement that the server skips after an earlier one's error has no response. The response to the Sync ends it.
+  void EndStatement() {
+    has_executed_ = true;
+    if (!has_failed_ || exchange_.response.exists()) return;
+    exchange_.response.is_complete = false;
+    if (server_.has_more())
+      exchange_.response = {server_.offset(), server_.offset() + 1, "skipped after an error", "", true};
   }
 
   void Parse(WireReader content) {
     const std::string_view name = content.CString();
-    parsed_ = content.CString().substr(0, kMaxWireText + 1);
+    parsed_ = content.CString().substr(0, MaxWireText() + 1);
     // The server rejects a second statement with the same name, unless the first one was closed or deallocated.
     replaced_ = {name, std::exchange(statements_[name], {parsed_, ReadPgTypes(content, parsed_)})};
   }
@@ -206,7 +218,7 @@ class PgSession {
     PgPortal& portal = portals_[content.CString()];
     portal.statement = content.CString();
     const PgStatement& statement = statements_[portal.statement];
-    const std::string_view text = statement.text.substr(0, kMaxWireText + 1);
+    const std::string_view text = statement.text.substr(0, MaxWireText() + 1);
     AppendPart("; ", text.empty() ? Concat("execute ", portal.statement) : text, &exchange_.request.head);
     const std::vector<bool> is_binary = ReadPgFormats(&content);
     ReadPgValues(&content, statement.parameters, is_binary, {0, CredentialInSql(text)}, &exchange_.request);
@@ -286,6 +298,7 @@ class PgSession {
     }
     exchange_ = {};
     parsed_ = {};
+    has_executed_ = false;
   }
 
   const Conversation& conversation_;
@@ -300,6 +313,7 @@ class PgSession {
   std::string_view parsed_;                             // the last statement that the current exchange prepared
   std::pair<std::string_view, PgStatement> replaced_;   // by the last Parse
   bool has_failed_ = false;                             // the server skips all messages up to a Sync
+  bool has_executed_ = false;                           // in the current exchange
   bool has_copied_ = false;
   bool is_replicating_ = false;
   bool is_lost_ = false;

@@ -39,7 +39,7 @@ PgText PgDouble(std::string_view bytes) { return FloatText(std::bit_cast<double>
 PgText PgString(std::string_view bytes) { return TextOrSize(bytes); }
 PgText PgJsonb(std::string_view bytes) { return bytes.starts_with('\1') ? PgString(bytes.substr(1)) : std::nullopt; }
 PgText PgBytea(std::string_view bytes) {
-  return Concat("\\x", absl::BytesToHexString(ToAbsl(bytes.substr(0, kMaxWireText))));
+  return Concat("\\x", absl::BytesToHexString(ToAbsl(bytes.substr(0, MaxWireText()))));
 }
 
 PgText PgUuid(std::string_view bytes) {

@@ -24,8 +24,37 @@ constexpr std::string_view kRespLineEnd = "\r\n";
 // A script or a JSON document that mentions a password is not the name of the next argument.
 bool IsRedisName(std::string_view word) { return word.find_first_of(" \"'=") == std::string_view::npos; }
 
+// `last` is the string before this one, which may be its key or field: HSET user password VALUE.
+void AddRedisString(std::string_view value, std::string_view* last, WireMessage* message) {
+  const bool is_secret = IsRedisName(*last) && IsCredential(*last, value);
+  AppendPart(" ", is_secret ? message->Mask(value) : value.empty() ? "\"\"" : TextOrSize(value), &message->head);
+  *last = is_secret ? "" : value;
+}
+
+// An inline command is a line of words, which may be quoted. Returns the number of words, or -1 for other data.
+int64_t ReadInlineCommand(WireReader* reader, WireMessage* message) {
+  const std::string_view text = reader->Until("\n");
+  if (!reader->ok() || !IsPlainText(text)) return -1;
+  std::string_view last;
+  int64_t words = 0;
+  for (WireReader line(text); line.has_more();) {
+    const size_t begin = line.offset();
+    const auto first = static_cast<char>(line.Byte());
+    if (absl::ascii_isspace(static_cast<unsigned char>(first))) continue;
+    const bool is_quoted = first == '"' || first == '\'';
+    const std::string_view ends = is_quoted ? text.substr(begin, 1) : " \t\r";
+    while (line.has_more() && !ends.contains(line.rest()[0])) line.Take(is_quoted && line.rest()[0] == '\\' ? 2 : 1);
+    const std::string_view word = text.substr(begin, line.offset() - begin);
+    // Redis replaces escapes, so its string differs from this text.
+    if (is_quoted && word.contains('\\')) NoteGap(WireGap::kSkipped);
+    AddRedisString(word.substr(is_quoted ? 1 : 0), &last, message);
+    line.Byte();
+    ++words;
+  }
+  return words;
+}
+
 // Appends one value to the message's head. Only nested lists get brackets. Returns false if the value is malformed.
-// `last` is the string before it, which may be its key or field: HSET user password VALUE.
 bool ReadRespValue(WireReader* reader, int depth, std::string_view* last, WireMessage* message) {
   const auto type = static_cast<char>(reader->Byte());
   const auto is_one_of = [&](std::string_view types) { return types.contains(type); };
@@ -53,9 +82,7 @@ bool ReadRespValue(WireReader* reader, int depth, std::string_view* last, WireMe
   if (is_one_of("$=!")) {
     std::string_view value = reader->Take(static_cast<uint64_t>(size));
     if (type == '=') value.remove_prefix(std::min<size_t>(value.size(), 4));  // its format, "txt:"
-    const bool is_secret = IsRedisName(*last) && IsCredential(*last, value);
-    add(is_secret ? std::string(message->Mask(value)) : TextOrSize(value));
-    *last = is_secret ? "" : value;
+    AddRedisString(value, last, message);
     return reader->Take(2) == kRespLineEnd;
   }
   if (depth > 0) add("[");
@@ -105,6 +132,15 @@ void MaskRedisRead(const WireMessage& request, WireMessage* response) {
   }
 }
 
+// Returns the number of words, or -1 if the command is malformed.
+int64_t ReadRedisCommand(WireReader* reader, WireMessage* message) {
+  if (!reader->rest().starts_with('*')) return ReadInlineCommand(reader, message);
+  int64_t words = 0;
+  std::string_view last;
+  const bool has_size = absl::SimpleAtoi(ToAbsl(WireReader(reader->rest().substr(1)).Until("\r")), &words);
+  return ReadRespValue(reader, 0, &last, message) && has_size ? words : -1;
+}
+
 std::string RedisWord(std::string_view head) { return absl::AsciiStrToLower(ToAbsl(head.substr(0, head.find(' ')))); }
 
 // "p" for PSUBSCRIBE and PUNSUBSCRIBE, "s" for shard channels, "" for plain ones, and nullptr for any other command.
@@ -124,8 +160,9 @@ class RedisSession {
     ReadReply();
     while (client_.has_more() && !exchanges_.is_full()) {
       WireMessage request{client_.offset()};
-      std::string_view last;
-      if (!client_.rest().starts_with('*') || !ReadRespValue(&client_, 0, &last, &request)) {
+      words_ = ReadRedisCommand(&client_, &request);
+      if (words_ == 0) continue;  // the server ignores an empty command
+      if (words_ < 0) {
         const bool is_cut = !client_.ok() && conversation_.client().contains(kRespLineEnd);
         if (!is_cut && request.begin == 0) return {};
         if (!is_cut) exchanges_.StopAt(request.begin, conversation_);
@@ -197,11 +234,8 @@ class RedisSession {
   // Each channel gets its own confirmation. Without arguments, the command applies to all of its family.
   void AddConfirmations(const std::string& command, WireExchange* exchange) {
     const std::string family = SubscriptionFamily(command);
-    int64_t words = 0;
-    const std::string_view line = WireReader(conversation_.client().substr(exchange->request.begin + 1)).Until("\r");
-    if (!absl::SimpleAtoi(ToAbsl(line), &words)) words = 1;
     exchange->response.begin = reply_.begin;
-    for (int64_t left = words > 1 ? words - 1 : std::max<int64_t>(subscriptions_[family], 1);
+    for (int64_t left = words_ > 1 ? words_ - 1 : std::max<int64_t>(subscriptions_[family], 1);
          left > 0 && Confirms(command); --left) {
       CountSubscriptions(family);
       const WireMessage reply = TakeReply();
@@ -239,6 +273,7 @@ class RedisSession {
   WireReader client_;
   WireReader server_;
   WireExchanges exchanges_;
+  int64_t words_ = 0;                             // of the current command
   WireMessage reply_;                             // the next one
   bool is_malformed_ = false;                     // of `reply_`
   std::map<std::string, int64_t> subscriptions_;  // by family
@@ -253,7 +288,12 @@ class RedisSession {
 
 DecodedConversation DecodeRedis(const Conversation& conversation) {
   const bool is_rejected = conversation.client().empty() && conversation.server().starts_with("-ERR ");
-  if (!is_rejected && !conversation.client().starts_with('*')) return {};
+  // Many protocols have lines of words, so only the first reply shows that such a line is a command.
+  WireReader server(conversation.server());
+  WireMessage reply;
+  std::string_view last;
+  const bool is_inline = conversation.ServerBytesBefore(0) == 0 && ReadRespValue(&server, 0, &last, &reply);
+  if (!is_rejected && !is_inline && !conversation.client().starts_with('*')) return {};
   return RedisSession(conversation).Decode();
 }
 

@@ -9,7 +9,7 @@ namespace gyre {
 enum class WireGap : uint8_t {
   kNone,
   kBinary,     // a value shows only as its size
-  kCut,        // a text exceeds kMaxWireText
+  kCut,        // a text exceeds MaxWireText
   kSkipped,    // the decoder kept its place, but does not show a part, such as the data of COPY
   kUndecoded,  // the decoder stopped before the end
   kTooMuch,    // the connection or the run exceeds a limit on memory

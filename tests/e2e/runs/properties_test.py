@@ -250,6 +250,21 @@ class Properties(runs.RunsTestCase):
         self.assertIn("only -w runs", refused(self.check("pass", fields="def check(self, history): pass")))
         self.assertIn("--properties", self.gyre("test", *TICKETS[2:], "-w", self.check("pass"), status=254).err)
 
+    def test_a_check_fails_with_its_threads(self):
+        for body, status, text in ("assert False, 'in a thread'", 1, "in a thread (own.py:"), ("events[0]['term']", 254, "KeyError"):
+            check = self.check("import threading", f"def work(): {body}", "thread = threading.Thread(target=work)",
+                               "thread.start()", "thread.join()")
+            done = self.gyre("run", "--seed", 1, "--properties", check, "--", "echo", "a", status=status)
+            self.assertIn(text, done.out + done.err)
+
+    def test_a_request_is_whole(self):
+        self.write("server.py", SERVER.replace("connection.recv(1000)", "while b'END' not in connection.recv(1000): pass"), 0o755)
+        request = "POST / HTTP/1.0\\r\\nX-Tag: a\\r\\nX-Tag: b\\r\\nContent-Length: 20003\\r\\n\\r\\n"
+        self.write("client.py", f'{HEAD}import socket\nconnection = socket.create_connection(("n0", 80))\n'
+                                f'connection.sendall(b"{request}" + b"x" * 20000 + b"END")\nconnection.recv(100)\n', 0o755)
+        event, = self.events('event_kinds = ["request"]', "test", "--serve", "./server.py", "--client", "./client.py", "--seed", 1)
+        self.assertEqual((event["request_headers"], event["request_body"]), ({"x-tag": "a, b"}, "x" * 20000 + "END"))
+
     def test_a_command_has_properties_and_labels(self):
         check = self.check('assert events[-1]["text"] == "fine", "not fine"', fields='event_kinds, required_labels = ["log"], ["absent"]')
         self.assertIn("never  absent", self.gyre("run", "--seed", 1, "--properties", check, "--", "echo", "fine", status=0).out)

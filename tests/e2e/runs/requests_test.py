@@ -3,8 +3,10 @@
 
 import json
 import os
+import re
 import shutil
 import struct
+import subprocess
 import unittest
 
 import runs
@@ -39,6 +41,27 @@ exec /usr/sbin/mariadbd --no-defaults --datadir="$PWD" --socket="$PWD/socket" --
 SQL = """#!/bin/sh
 mariadb --no-defaults --skip-ssl -h n0 -u shop -e "CREATE DATABASE d; CREATE TABLE d.t (n INT PRIMARY KEY, s TEXT);
   INSERT INTO d.t VALUES (1, 'a'), (2, NULL); SELECT * FROM d.t; INSERT INTO d.t VALUES (1, 'b')"
+"""
+STATEMENTS = """#!/bin/sh -e
+sleep 5
+maria='jdbc:mariadb://n1/shop?user=app'
+java -XX:TieredStopAtLevel=1 -cp .:/usr/share/java/postgresql.jar:/usr/share/java/mariadb-java-client.jar Statements \\
+  'jdbc:postgresql://n0/postgres?user=postgres' "$maria" "$maria&useServerPrepStmts=true" "$maria&useServerPrepStmts=true&useBulkStmts=true"
+./statements
+/usr/bin/python3 -c '
+import psycopg
+with psycopg.connect("host=n0 user=postgres") as db, db.pipeline():
+    db.execute("CREATE TABLE python (id int)")
+    db.cursor().executemany("INSERT INTO python VALUES (%s)", [[id] for id in range(100)])'
+sleep 1
+"""
+WRITES_EVENTS = """#!/usr/bin/python3 -BS
+import json, gyre
+class Events(gyre.Workload):
+    event_kinds = ["request"]
+    def check_events(self, events):
+        json.dump(events, open("events.json", "w"))
+gyre.main(Events)
 """
 
 
@@ -119,6 +142,29 @@ class Requests(runs.RunsTestCase):
         self.assertEqual([[call["protocol"], call["request"], call["response"], call["response_body"]] for call in calls],
                          [json.loads(line) for line in lines])
         print(f"the clients agree on {len(calls)} responses")
+
+    @runs.wide
+    def test_real_clients_statements_equal_the_servers_logs(self):
+        shutil.copytree(f"{runs.HERE}/protocols", self.scratch, dirs_exist_ok=True)
+        shutil.copy(f"{runs.ROOT}/workloads/sdk/workload/gyre.py", self.scratch)
+        subprocess.run("javac Statements.java && GO111MODULE=off GOPATH=/usr/share/gocode go build statements.go", shell=True,
+                       cwd=self.scratch, check=True)
+        self.gyre("test", "--service", "n0=./start-server.sh postgresql", "--service", "n1=./start-server.sh mysql",
+                  "--client", self.write("test.sh", STATEMENTS, 0o755), "--properties", self.write("events.py", WRITES_EVENTS, 0o755),
+                  "--seed", 1, status=0, timeout=600)
+        seen, bulks = {"n0": [], "n1": []}, []
+        for event in json.loads(self.read("events.json")):
+            if event["request"].startswith(("log in as", "prepare ", "sync")) or event["response"] == "skipped after an error":
+                continue
+            # MariaDB logs the parameter of a statement, but not the rows of a bulk statement.
+            values = re.findall(r"\d+", event["request_body"])
+            bulks += [list(map(int, values))] * (len(values) > 1)
+            seen[event["to"]].append(event["request"].replace("?", values[0] if len(values) == 1 else "?"))
+        self.assertEqual(bulks, [list(range(1000)), [1000, 7, 1001]])
+        self.maxDiff = None
+        self.assertEqual(seen["n0"], re.findall(r"LOG:  (?:statement|execute \S+): (.*)", self.read("store/latest/node-logs/n0.log")))
+        self.assertEqual(seen["n1"], re.findall(r"\d+ (?:Query|Execute)\t(.*)", self.read("store/latest/node-logs/n1.log")))
+        self.assertGreater(min(map(len, seen.values())), 1100)
 
     def compare_with_tshark(self):
         self.gyre("replay", "--pcap", "run.pcapng", status=1, timeout=600)

@@ -82,19 +82,50 @@ SampleConversation PgBinarySample() {
                       "prepare SELECT f($1)| => OK|\nSELECT f($1)|(1684234849) => SELECT 1|(0x64636261)");
 }
 
+// As JDBC sends a batch. The server skips the rest after an error, and a later Sync fails its own statement.
+SampleConversation PgBatchSample() {
+  const auto run = [](const std::string& text) {
+    return PgMessage("P", "\0"s + text + "\0\0\0"s) + PgMessage("B", std::string(8, '\0')) +
+           PgMessage("E", "\0\0\0\0\0"s);
+  };
+  const std::string bound = PgMessage("1", "") + PgMessage("2", "");
+  const std::string failed = PgMessage("E", "SERROR\0\0"s) + PgMessage("Z", "E");
+  const std::string done = bound + PgMessage("C", "DONE\0"s);
+  return AfterPgLogin(run("BEGIN") + run("a") + run("b") + run("c") + PgMessage("S", "") + "~~" + done + bound +
+                          failed + "~~" + run("d") + run("e") + PgMessage("S", "") + "~~" + done + done + failed,
+                      "BEGIN| => DONE|\na| => ERROR|!\nb| => skipped after an error|!\n"
+                      "c| => skipped after an error|!\nd| => DONE|\ne| => DONE; ERROR|!");
+}
+
+// `turns` and `decoded` follow a login.
+SampleConversation AfterMysqlLogin(const std::string& turns, const std::string& decoded) {
+  return {"~~" + MysqlPacket(0, "\n8.0\0\1\0\0\0saltsalt\0\0\2!\2\0\0\0"s) + "~~" +
+              MysqlPacket(1, "\0\2"s + std::string(30, '\0') + "shop\0\7hunter2"s) + "~~" +
+              MysqlPacket(2, "\0\0\0\2\0\0\0"s) + "~~" + turns,
+          "mysql\nlog in as shop| => OK|\n" + decoded};
+}
+
+// The client sends all commands at once, so it names its prepared statement as the last one.
+SampleConversation MysqlBatchSample() {
+  const std::string ok = MysqlPacket(1, "\0\0\0\2\0\0\0"s);
+  return AfterMysqlLogin(MysqlPacket(0, "\3BEGIN") + MysqlPacket(0, "\x16SET password = ?") +
+                             MysqlPacket(0, "\xfa\xff\xff\xff\xff\x80\0\xfd\0\0\7hunter2\0\1a"s) + "~~" + ok +
+                             MysqlPacket(1, "\0\1\0\0\0\0\0\1\0\0\0\0"s) + MysqlPacket(2, std::string(20, '\0')) +
+                             MysqlPacket(3, "\xfe\0\0\2\0"s) + ok,
+                         "BEGIN| => OK|\nprepare SET password = ?| => OK|\nSET password = ?|(***) (***) => OK|");
+}
+
 SampleConversation MysqlSample() {
   const std::string eof = MysqlPacket(3, "\xfe\0\0\2\0"s);
   const std::string column = MysqlPacket(2, "\3def\0\0\0\1n\0\x0c?\0\1\0\0\0\3\0\0\0\0\0"s) + eof;
-  return {"~~" + MysqlPacket(0, "\n8.0\0\1\0\0\0saltsalt\0\0\2!\2\0\0\0"s) + "~~" +
-              MysqlPacket(1, "\0\2"s + std::string(30, '\0') + "shop\0\7hunter2"s) + "~~" +
-              MysqlPacket(2, "\0\0\0\2\0\0\0"s) + "~~" + MysqlPacket(0, "\3SELECT n") + "~~" + MysqlPacket(1, "\1") +
-              column + MysqlPacket(4, "\0017") + MysqlPacket(5, "\xfb") + eof + "~~" + MysqlPacket(0, "\x16SELECT ?") +
-              "~~" + MysqlPacket(1, "\0\1\0\0\0\1\0\1\0\0\0\0"s) + column + column + "~~" +
-              MysqlPacket(0, "\x17\1\0\0\0\0\1\0\0\0\0\1\1\0\xfe"s) + "~~" + MysqlPacket(1, "\1") + column +
-              MysqlPacket(4, "\0\0\xfe\xff\xff\xff"s) + eof + "~~" + MysqlPacket(0, "\3COMMIT") + "~~" +
-              MysqlPacket(1, "\xff\xbd\4#40001Deadlock"),
-          "mysql\nlog in as shop| => OK|\nSELECT n| => 2 rows|(7) (NULL)\nprepare SELECT ?| => OK|\n"
-          "SELECT ?|(-2) => 1 row|(-2)\nCOMMIT| => ERROR 1213: Deadlock|!"};
+  return AfterMysqlLogin(MysqlPacket(0, "\3SELECT n") + "~~" + MysqlPacket(1, "\1") + column + MysqlPacket(4, "\0017") +
+                             MysqlPacket(5, "\xfb") + eof + "~~" + MysqlPacket(0, "\x16SELECT ?") + "~~" +
+                             MysqlPacket(1, "\0\1\0\0\0\1\0\1\0\0\0\0"s) + column + column + "~~" +
+                             MysqlPacket(0, "\x17\1\0\0\0\0\1\0\0\0\0\1\1\0\xfe"s) + "~~" + MysqlPacket(1, "\1") +
+                             column + MysqlPacket(4, "\0\0\xfe\xff\xff\xff"s) + eof + "~~" +
+                             MysqlPacket(0, "\3COMMIT") + "~~" + MysqlPacket(1, "\xff\xbd\4#40001Deadlock"),
+                         "SELECT n| => 2 rows|(7) (NULL)\nprepare SELECT ?| => OK|\n"
+                         "SELECT ?|(-2) => 1 row|(-2)\nCOMMIT| => ERROR 1213: Deadlock|!");
 }
 
 }  // namespace
@@ -106,11 +137,20 @@ std::vector<SampleConversation> SampleConversations() {
       PostgresqlSample(),
       CopySample(),
       PgBinarySample(),
+      PgBatchSample(),
+      MysqlBatchSample(),
+      // The first response has one column less than it announces.
+      AfterMysqlLogin(MysqlPacket(0, "\3a") + MysqlPacket(0, "\3b") + "~~" + MysqlPacket(1, "\1") +
+                          MysqlPacket(1, "\0\0\0\2\0\0\0"s),
+                      "a| => ?"),
+      {"PING\r\n~~+PONG\r\n~~\r\nHSET u password \"hunter2 hunter2\"\nsubscribe a 'b c'\r\n~~:1\r\n"
+       "*3\r\n+subscribe\r\n+a\r\n:1\r\n*3\r\n+subscribe\r\n+b c\r\n:2\r\n",
+       "redis\nPING| => PONG|\nHSET u password ***| => 1|\nsubscribe a b c| => subscribe a 1; subscribe b c 2|"},
       AfterPgLogin(PgMessage("Q", "a\0"s) + "~~" + PgMessage("2", "") + PgMessage("Z", "I") + "~~" +
                        PgMessage("Q", "b\0"s) + "~~" + PgMessage("C", "B\0"s) + PgMessage("Z", "I"),
                    "a| => ?"),
       {"*2\r\n$5\r\nBLPOP\r\n$11\r\nunsubscribe\r\n~~*2\r\n$11\r\nunsubscribe\r\n$1\r\na\r\n~~*1\r\n$4\r\nPING\r\n~~+"
-       "PONG\r\n~~PING\r\n",
+       "PONG\r\n~~\1\r\n",
        "redis\nBLPOP unsubscribe| => unsubscribe a|\nPING| => PONG|\n| => ?"},
       {"*3\r\n+SUBSCRIBE\r\n+a\r\n+b\r\n*1\r\n+LPOP\r\n~~>3\r\n+subscribe\r\n+a\r\n:1\r\n>3\r\n+subscribe\r\n+b\r\n:"
        "2\r\n"
@@ -166,6 +206,8 @@ std::vector<std::pair<std::string, WireGap>> SampleGaps() {
       {MysqlSample().turns, kNone},
       {PostgresqlSample().turns, kNone},
       {PgBinarySample().turns, kNone},
+      {PgBatchSample().turns, kNone},
+      {MysqlBatchSample().turns, kNone},
       {get + "~~" + ok + "~~" + get + "~~" + ok, kNone},
       {"*1\r\n$4\r\nPING\r\n~~+PONG\r\n~~*2\r\n$3\r\nGET\r\n$1\r\nk\r\n~~$1\r\nv\r\n", kNone},
       // Clients give up, and servers close idle connections.
@@ -184,10 +226,10 @@ std::vector<std::pair<std::string, WireGap>> SampleGaps() {
       {http2 + "~~" + Http2Frame(5, 4, 1, "\0\0\0\2"s), kUndecoded},
       {get + "~~HTTP/1.1 101 Go\r\n\r\n\x81\2hi", kUndecoded},
       {get + "~~" + ok + "more", kUndecoded},
-      {"*1\r\n$4\r\nPING\r\n~~+PONG\r\n~~FLUSHALL\r\n", kUndecoded},
+      {"*1\r\n$4\r\nPING\r\n~~+PONG\r\n~~\1\r\n", kUndecoded},
       {"*1\r\n$4\r\nPING\r\n~~+PONG\r\n+more\r\n", kUndecoded},
       {CopySample().turns, kSkipped},
-      {login + MysqlPacket(0, "\xfa\1\0\0\0bulk"s) + "~~" + mysql_ok, kSkipped},
+      {login + MysqlPacket(0, "\xfb\1\0\0\0more"s) + "~~" + mysql_ok, kSkipped},
       {get + "~~HTTP/1.0 200 OK\r\n\r\n" + std::string(kMaxWireText + 1, 'x'), kCut},
       {get + "~~HTTP/1.0 200 OK\r\n\r\n" + std::string(17, '\1'), kBinary},
       {"GET /key\r\n", kUnknownProtocol},

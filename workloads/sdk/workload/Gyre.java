@@ -225,6 +225,7 @@ public final class Gyre {
             FileInputStream bytes = new FileInputStream(socket == null ? FileDescriptor.in : socket);
             input = new BufferedReader(new InputStreamReader(bytes, StandardCharsets.UTF_8));
             output = new FileOutputStream(socket == null ? FileDescriptor.out : socket);
+            if (socket != null) Thread.setDefaultUncaughtExceptionHandler((thread, error) -> THREAD_ERRORS.add(error));
             if (socket != null) serveModel(withAssertions(workload.get()));
             serveDriver(workload);
         } catch (Throwable error) {
@@ -256,6 +257,7 @@ public final class Gyre {
     private static BufferedReader input;
     private static OutputStream output;
     private static final Set<String> LABELS = ConcurrentHashMap.newKeySet(); // since the last response
+    private static final BlockingQueue<Throwable> THREAD_ERRORS = new LinkedBlockingQueue<>(); // since the last check
 
     /** Java has no public way to use an inherited file descriptor, and Linux cannot reopen a socket through /proc. */
     private static FileDescriptor descriptorOf(int number) throws ReflectiveOperationException {
@@ -374,13 +376,24 @@ public final class Gyre {
                 "event_services", workload.eventServices, "required_labels", workload.requiredLabels);
     }
 
+    /** Throws the first error of the threads that a check has started. */
+    private static void finishCheck() {
+        if (THREAD_ERRORS.isEmpty()) return;
+        Throwable first = THREAD_ERRORS.remove();
+        THREAD_ERRORS.clear();
+        if (first instanceof AssertionError violation) throw violation;
+        exitWith(first);
+    }
+
     private static Op violationIn(Workload<?> workload, List<Op> history) {
         Op checked = null;
         try {
             workload.check(history);
+            finishCheck();
             for (Op op : history) {
                 checked = op;
                 if (op.get("final").equals(true) && op.get("outcome").equals("ok")) workload.checkFinal(history, op);
+                finishCheck();
             }
             return null;
         } catch (AssertionError error) {
@@ -391,6 +404,7 @@ public final class Gyre {
     private static Op violationInEvents(Workload<?> workload, List<Op> events) {
         try {
             workload.checkEvents(events);
+            finishCheck();
             return null;
         } catch (AssertionError error) {
             return violationOf(error, workload, "events", null);

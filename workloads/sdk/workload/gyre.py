@@ -299,6 +299,8 @@ class _Model:
         self.output = open(fd, "w", encoding="utf-8", closefd=False)
         step = getattr(workload, "step", None)
         self.watch = _LineWatch(step) if hasattr(step, "__code__") else None
+        self.thread_errors: list[BaseException | None] = []
+        threading.excepthook = lambda failure: self.thread_errors.append(failure.exc_value)
         workload._ask = self.ask
 
     def send(self, message: dict[str, Any], what: str) -> None:
@@ -363,17 +365,17 @@ class _Model:
         checked: list[Op] = []
         try:
             if hasattr(self.workload, "check"):
-                self.returns_nothing(self.workload.check(history))
+                self.finish_check(self.workload.check(history))
             for final in finals if hasattr(self.workload, "check_final") else []:
                 checked = [final]
-                self.returns_nothing(self.workload.check_final(history, final))
+                self.finish_check(self.workload.check_final(history, final))
         except AssertionError as error:
             return self.violation(error, "ops", checked)
         return {"violation": None}
 
     def check_events(self, request: dict[str, Any]) -> dict[str, Any]:
         try:
-            self.returns_nothing(self.workload.check_events(request["events"]))
+            self.finish_check(self.workload.check_events(request["events"]))
         except AssertionError as error:
             return self.violation(error, "events", [])
         return {"violation": None}
@@ -388,8 +390,12 @@ class _Model:
                               named: [op["index"] for op in (*getattr(error, "ops", ()), *checked)],
                               "where": f"{os.path.basename(path)}:{line}", "callers": _callers(error)}}
 
-    @staticmethod
-    def returns_nothing(value: object) -> None:
+    def finish_check(self, value: object) -> None:
+        """Raises the first error of the threads that the check has started."""
+        errors, self.thread_errors = self.thread_errors, []
+        for error in errors:
+            if isinstance(error, Exception):
+                raise error
         if value is not None:  # `return False` would pass unnoticed.
             raise TypeError(f"a check must raise gyre.Violation or use assert, but it returned {value!r}")
 

@@ -4,6 +4,7 @@
 import json
 import os
 import shutil
+import subprocess
 import unittest
 
 import runs
@@ -47,6 +48,16 @@ read -r line
 echo '{"src": "n0", "dest": "c0", "body": {"type": "init_ok", "in_reply_to": 1}}'
 read -r line
 exit 3
+"""
+JAVA_THREADS = """import gyre.Gyre;
+public class Threads extends Gyre.Workload<Object> {
+    @Override public void checkEvents(java.util.List<Gyre.Op> events) {
+        Thread thread = new Thread(() -> { assert false : "in a thread"; });
+        thread.start();
+        while (thread.isAlive()) Thread.yield();
+    }
+    public static void main(String[] args) { Gyre.run(Threads::new); }
+}
 """
 
 
@@ -257,6 +268,15 @@ class Properties(runs.RunsTestCase):
             done = self.gyre("run", "--seed", 1, "--properties", check, "--", "echo", "a", status=status)
             self.assertIn(text, done.out + done.err)
 
+    @runs.languages
+    def test_a_check_in_java_fails_with_its_threads(self):
+        if not shutil.which("javac"):
+            self.skipTest("javac is not installed")
+        subprocess.run(["javac", "-d", self.scratch, f"{ROOT}/workloads/sdk/workload/Gyre.java", self.write("Threads.java", JAVA_THREADS)],
+                       check=True)
+        done = self.gyre("run", "--seed", 1, "--properties", f"java -cp {self.scratch} Threads", "--", "echo", "a", status=1)
+        self.assertIn("in a thread (Threads.java:", done.out)
+
     def test_a_request_is_whole(self):
         self.write("server.py", SERVER.replace("connection.recv(1000)", "while b'END' not in connection.recv(1000): pass"), 0o755)
         request = "POST / HTTP/1.0\\r\\nX-Tag: a\\r\\nX-Tag: b\\r\\nContent-Length: 20003\\r\\n\\r\\n"
@@ -264,6 +284,7 @@ class Properties(runs.RunsTestCase):
                                 f'connection.sendall(b"{request}" + b"x" * 20000 + b"END")\nconnection.recv(100)\n', 0o755)
         event, = self.events('event_kinds = ["request"]', "test", "--serve", "./server.py", "--client", "./client.py", "--seed", 1)
         self.assertEqual((event["request_headers"], event["request_body"]), ({"x-tag": "a, b"}, "x" * 20000 + "END"))
+        self.assertIn("cut after 8 KiB", " ".join(self.gyre("check", "store/latest", "--properties", "./own.py", status=2).out.split()))
 
     def test_a_command_has_properties_and_labels(self):
         check = self.check('assert events[-1]["text"] == "fine", "not fine"', fields='event_kinds, required_labels = ["log"], ["absent"]')

@@ -64,7 +64,7 @@ HABITS = {
     "waits-forever": (0.15, "http !keeps-clients !partition"),
 }
 # A property cannot read the traffic of these habits, so unknown is the right verdict for a correct system.
-OPAQUE_HABITS = {"encrypts-charges", "sends-long-charges", "has-its-own-protocol"}
+OPAQUE_HABITS = {"encrypts-charges", "has-its-own-protocol"}
 FAULTS = {"": 8, "partition": 3, "pause": 2, "kill": 3, "kill,partition,pause": 1}
 
 

@@ -172,8 +172,8 @@ class PostgresWaits(DockerTestCase):
 
     def test_flawed_waits_fail(self):
         refused, starting = "ConnectionRefusedError", "the database system is starting up"
-        for wait, error in {"nothing": refused, "sleep": refused, "open_port": starting, "first_log_line": refused,
-                            "unix_socket": refused}.items():
+        errors = {"open_port": starting, "nothing": refused, "sleep": refused, "first_log_line": refused, "unix_socket": refused}
+        for wait, error in list(errors.items())[:None if tiers.is_selected("docker") else 2]:
             with self.subTest(wait):
                 self.assertIn(error, " ".join(self.first_failure(wait).split()))
 

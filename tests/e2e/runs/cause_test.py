@@ -41,7 +41,7 @@ class Cause(runs.RunsTestCase):
     @runs.long
     def test_it_is_named_and_the_run_passes_without_it(self) -> None:
         self.write("kill.jsonl", '{"at": "90ms", "f": "kill", "nodes": ["n3"], "for": "1s"}')
-        for program, bug, options, seed, sentence, experiment in ROWS:
+        for program, bug, options, seed, sentence, experiment in runs.sample(ROWS, 3):
             with self.subTest(bug):
                 self.fail_once(program, bug, options, seed)
                 why, evidence, out = self.answer(label="Why")

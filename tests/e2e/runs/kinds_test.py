@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Every kind of run (kinds.py) with every command.
 
-Without --all, each kind gets a quarter of the cells. GYRE_CELLS=pack,debug selects cells instead.
+Without --all, each kind gets an eighth of the cells. GYRE_CELLS=pack,debug selects cells instead.
 """
 
 import functools
@@ -369,7 +369,7 @@ def cells_of(name):
         return os.environ["GYRE_CELLS"].split(",")
     if name in LANGUAGE_KINDS:
         return LANGUAGE_CELLS if runs.ALL else ("moved_run", "pack")
-    cells = CELLS if runs.ALL or name == MAIN_KIND else CELLS[list(KINDS).index(name) % 4::4]
+    cells = CELLS if runs.ALL or name == MAIN_KIND else CELLS[list(KINDS).index(name) % 8::8]
     cells = tuple(cell for cell in cells if name not in GENERATED_KINDS or cell not in GENERATED_CELLS)
     return tuple(dict.fromkeys((*cells, "stopped_system", *["shared_start"] * KINDS[name].shares_runner)))
 

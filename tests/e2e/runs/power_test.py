@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Power failures and crashes between calls: each way to forget a sync is convicted by the faults that reveal it alone."""
 
+import itertools
 import os
 import re
 import signal
@@ -98,14 +99,14 @@ class PowerFailures(runs.RunsTestCase):
 
     @runs.long
     def test_what_a_forgotten_sync_costs(self):
-        for bug, convicted_by in NODES:
-            for faults in (KILL, POWER, KILL + AT_CALL, POWER + AT_CALL):
-                with self.subTest(f"{bug} {' '.join(faults)}"):
-                    wrong = faults in convicted_by
-                    done = self.gyre(*SWEEP, *faults, *(UNTIL_FOUND if wrong else FEW),
-                                     *(("--", "--bug", bug) if bug else ()), status=1 if wrong else 0)
-                    if wrong:
-                        self.assertIn("invalid  nonlinearizable", done.out)
+        cells = itertools.product(NODES, (KILL, POWER, KILL + AT_CALL, POWER + AT_CALL))
+        for (bug, convicted_by), faults in runs.sample(cells, 3):
+            with self.subTest(f"{bug} {' '.join(faults)}"):
+                wrong = faults in convicted_by
+                done = self.gyre(*SWEEP, *faults, *(UNTIL_FOUND if wrong else FEW),
+                                 *(("--", "--bug", bug) if bug else ()), status=1 if wrong else 0)
+                if wrong:
+                    self.assertIn("invalid  nonlinearizable", done.out)
 
     def test_a_failure_is_replayed_and_said_in_words(self):
         done = self.gyre("test", *RUN, runs.built("cpp-disk-kv"), *POWER, "--seed", "4", "--doublecheck", "--", "--bug",

@@ -149,6 +149,12 @@ class Races(RacesTestCase):
         self.assertRegex(out, r"lock_order.c:5 +\|[ |]+pthread_mutex_lock\(&from->lock\);\n")
         Message("races-still-blocked").assert_in(out)
 
+    def test_a_run_reaches_its_lines(self) -> None:
+        self.build("lock_order.c")
+        self.run_command("--seed", 1, "--late", 0, "--coverage", "lcov.info", "./lock_order", status=0)
+        covered = self.covered("lock_order.c")
+        self.assertTrue(covered[5] and covered[6] and covered[18], covered)
+
     @runs.long
     def test_a_source_that_is_newer_than_its_binary(self) -> None:
         self.build("half_published.c", "cc -g -O2 -pthread half_published.c -o race")
@@ -214,7 +220,7 @@ class Races(RacesTestCase):
     @runs.long
     def test_a_race_in_a_stripped_library(self) -> None:
         self.build_counters()
-        for users in "threads", "programs":
+        for users in runs.sample(("threads", "programs"), 2):
             with self.subTest(users):
                 command = ("./users", "together", users)
                 done = self.search_libraries(*command)
@@ -392,6 +398,7 @@ class Races(RacesTestCase):
             self.assertEqual("unpaused" not in self.gyre("run", "--json", "--seed", 1, *words, status=0).json(), is_paused)
 
     @runs.languages
+    @runs.slow
     def test_javascript(self) -> None:
         if not shutil.which("node"):
             self.skipTest("needs Node.js")

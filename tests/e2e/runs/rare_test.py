@@ -39,9 +39,8 @@ class Rare(runs.RunsTestCase):
         bugs = [row for row in table() if row[0] == "bug"]
         self.assertGreaterEqual(len(bugs), 25)
         commands = kept()
-        for _, group, command, anomalies, _, what in bugs:
-            if command.startswith("workloads/adapters/") or command in commands:
-                continue
+        bugs = [row for row in bugs if not row[2].startswith("workloads/adapters/") and row[2] not in commands]
+        for _, group, command, anomalies, _, what in runs.sample(bugs, 4):
             with self.subTest(command):
                 self.assertRegex(what, r"; seed \d+$", "neither a seed nor a run in seeds/")
                 seed = re.search(r"\d+$", what).group()

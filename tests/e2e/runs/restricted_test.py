@@ -122,6 +122,12 @@ assert os.listdir(cache) == []
 
 EPERM, ENOSYS = 0x00050000 | 1, 0x00050000 | 38  # SECCOMP_RET_ERRNO
 NEW_NAMESPACES = 0x7E020000                       # CLONE_NEWNS, CLONE_NEWPID, ...
+WAITS_TOO_BRIEFLY = """#include <pthread.h>
+#include <unistd.h>
+static _Atomic int done;
+static void *work(void *p) { usleep(10000); done = 1; return p; }
+int main(void) { pthread_t worker; pthread_create(&worker, 0, work, 0); usleep(30000); return !done; }
+"""
 
 
 def refuse(*calls):
@@ -162,9 +168,8 @@ class Restricted(runs.RunsTestCase):
 
     @runs.long
     def test_a_command_is_late_without_namespaces_too(self):
-        script = "import threading, time\ndone = []\nthreading.Timer(0.01, done.append, [1]).start()\n" \
-                 "time.sleep(0.03)\nassert done"
-        done = self.without(CONTAINER, 1, ["run", "--seeds", "1-300", "--time-budget", "100", "/usr/bin/python3", "-c", script])
+        subprocess.run(["cc", "-g", "-pthread", self.write("late.c", WAITS_TOO_BRIEFLY), "-o", self.path("late")], check=True)
+        done = self.without(CONTAINER, 1, ["run", "--seeds", "1-300", "--time-budget", "100", "./late"])
         Message("run-leaky-may-differ").assert_in(done.out)
 
     @unittest.skipUnless(os.geteuid() == 0, "needs a file of another user")

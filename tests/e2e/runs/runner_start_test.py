@@ -99,7 +99,7 @@ class RunnerStart(runs.RunsTestCase):
         self.write("runner.py", RUNNER.replace("helper, ", ""))
         self.assertIn("too late", self.gyre("replay", status=1).out)
 
-    @runs.long
+    @runs.slow
     def test_the_test_of_a_cause_redraws_the_random_numbers_of_the_start(self):
         self.write_suite(RACE.replace("assert done,", "import helper\nassert done or helper.coin > 85,"))
         self.write("helper.py", "import os\ncoin = os.urandom(1)[0]\n")

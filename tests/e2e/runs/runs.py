@@ -31,6 +31,7 @@ wide = unittest.skipUnless(ALL, "wide: with --all")
 long = tiers.part("long")
 slow = tiers.part("slow")
 languages = tiers.part("languages")
+sample = tiers.sample
 
 GYRE = os.path.abspath(os.environ.get("GYRE", "build/gyre"))
 # Python nodes run on the interpreter of the tests, and on no shim of pyenv, which gyre would mention. gyre is last, so that

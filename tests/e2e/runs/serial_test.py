@@ -77,7 +77,7 @@ class Serial(runs.RunsTestCase):
         self.app("late-job", 0, "db", "worker")
 
     def test_an_atomic_service_passes_and_a_split_operation_fails(self):
-        for number in range(1, 201 if runs.ALL else 13):
+        for number in range(1, 201 if runs.ALL else 5):
             with self.subTest(number):
                 self.generated(number, "none", *(("--nemesis", "kill,pause") if number % 4 < 2 else ()), status=0)
                 self.assertEqual(self.generated(number, "split", "--json", status=1).json()["anomaly"], "no-serial-order")

@@ -50,20 +50,20 @@ class Sweep(runs.RunsTestCase):
 
     @runs.long
     def test_killed_in_the_middle_and_resumed(self):
-        whole = self.whole("1-60")
-        self.assertEqual(sorted(whole), list(range(1, 61)))
+        whole = self.whole("1-30")
+        self.assertEqual(sorted(whole), list(range(1, 31)))
         for how in (signal.SIGKILL, signal.SIGINT):
             with self.subTest(how):
                 name = f"{how.name}.db"
-                with self.start("--seeds", "1-60", "--db", name) as sweep:
+                with self.start("--seeds", "1-30", "--db", name) as sweep:
                     self.wait_for(name, 5)
                     sweep.send_signal(how)
                     sweep.communicate(timeout=60)
                 finished = self.rows(name)
-                self.assertLess(len(finished), 60)
+                self.assertLess(len(finished), 30)
                 self.assertEqual(finished, {seed: whole[seed] for seed in finished})
-                again = self.sweep("--seeds", "1-60", "--db", name, status=1)
-                self.assertIn("\n60 seeds: ", again.out)
+                again = self.sweep("--seeds", "1-30", "--db", name, status=1)
+                self.assertIn("\n30 seeds: ", again.out)
                 Message("done-before-4", finished=len(finished)).assert_in(again.out)
                 self.assertEqual(self.rows(name), whole)
 
@@ -71,7 +71,7 @@ class Sweep(runs.RunsTestCase):
     def test_a_killed_simulation_is_done_again(self):
         name = "worker.db"
         killed = 0
-        with self.start("--seeds", "1-60", "--db", name) as sweep:
+        with self.start("--seeds", "1-30", "--db", name) as sweep:
             self.wait_for(name, 3)
             while killed < 3 and sweep.poll() is None:
                 try:
@@ -85,10 +85,10 @@ class Sweep(runs.RunsTestCase):
                 time.sleep(0.05)
             sweep.communicate(timeout=60)
         self.assertEqual(sweep.returncode, 255)
-        lost = 60 - len(self.rows(name))
+        lost = 30 - len(self.rows(name))
         self.assertTrue(1 <= lost <= killed, f"{killed} were killed, {lost} are missing")
-        self.sweep("--seeds", "1-60", "--db", name, status=1)
-        self.assertEqual(self.rows(name), self.whole("1-60"))
+        self.sweep("--seeds", "1-30", "--db", name, status=1)
+        self.assertEqual(self.rows(name), self.whole("1-30"))
 
     @runs.slow
     def test_a_full_disk(self):

@@ -54,8 +54,8 @@ class Threads(runs.RunsTestCase):
     def test_other_orders_convict(self):
         for order in ("random", "pct", "late"):
             with self.subTest(order):
-                done = self.gyre("sweep", "--seeds", "1-60", *RACE, "--fixed", "--thread-schedule", order, status=1,
-                                 timeout=280)
+                done = self.gyre("sweep", "--seeds", "1-60", *RACE, "--fixed", "--thread-schedule", order,
+                                 *runs.FIRST_FAILURE, status=1, timeout=280)
                 Message("duplicated-id").assert_in(done.out)
                 self.assertNotIn("not reproduced", done.out.lower())
 

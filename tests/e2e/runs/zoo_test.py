@@ -83,11 +83,14 @@ class Zoo(runs.RunsTestCase):
         self.assertIn("No such file or directory: 'none.tsv'", self.zoo("none.tsv", status=2).stderr)
 
     def select_rows(self, is_wanted):
-        """Writes the table with the options and the wanted rows, and returns the number of these rows."""
+        """Writes the table with the options and a sample of the wanted rows, and returns the number of these rows."""
         with open(os.path.join(ROOT, "tests/bench/zoo.tsv"), encoding="utf-8") as file:
             rows = [line.split("\t") for line in file if not line.startswith("#")]
-        self.write("zoo.tsv", "".join("\t".join(row) for row in rows if row[0] == "options" or is_wanted(row)))
-        return sum(map(is_wanted, rows))
+        wanted = list(filter(is_wanted, rows))
+        self.assertGreaterEqual(len(wanted), 20)
+        chosen = runs.sample(wanted, 3)
+        self.write("zoo.tsv", "".join("\t".join(row) for row in rows if row[0] == "options" or row in chosen))
+        return len(chosen)
 
     @runs.long
     def test_no_false_alarm(self):
@@ -98,7 +101,6 @@ class Zoo(runs.RunsTestCase):
     @runs.long
     def test_bugs_of_one_or_two_events_are_detected(self):
         count = self.select_rows(lambda row: row[0] == "bug" and int(row[4]) <= 2)
-        self.assertGreaterEqual(count, 20)
         done = self.zoo("zoo.tsv", "--detect-only", "--seeds", "1-5", "--jobs", "1", "--time-budget", "300", status=0,
                         timeout=900)
         self.assertRegex(done.stdout, rf"\n{count} bugs, .*: {count} detected")

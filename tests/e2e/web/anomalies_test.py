@@ -11,6 +11,7 @@ import sys
 import tempfile
 import unittest
 
+import tiers
 from browser import Browser
 from golden import Message
 from serving import BUILD, GYRE, Server
@@ -63,10 +64,11 @@ class Anomalies(unittest.TestCase):
 
     def test_all(self):
         browser = self.browser
-        for scheme, width in (("light", 1280), ("light", 400), ("dark", 1280), ("dark", 400)):
+        for number, (scheme, width) in enumerate((("light", 1280), ("light", 400), ("dark", 1280), ("dark", 400))):
             browser.scheme(scheme)
             browser.size(width, 900)
-            for name in SEEDS:
+            names = list(SEEDS)
+            for name in tiers.sample(names[number:] + names[:number], 4):
                 with self.subTest(name, scheme=scheme, width=width):
                     self.open(name)
                     browser.screenshot(f"anomaly-{name}-{scheme}-{width}")

@@ -9,10 +9,11 @@ from __future__ import annotations
 import os
 import sys
 import unittest
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any, TypeVar
 
+Row = TypeVar("Row")
 Test = TypeVar("Test", bound=Callable[..., Any])
 PASSED = set(Path(os.environ.get("GYRE_PASSED") or os.devnull).read_text(encoding="utf-8").splitlines())
 
@@ -27,6 +28,11 @@ def part(name: str) -> Callable[[Test], Test]:
         setattr(test, "part", name)
         return unittest.skipUnless(is_selected(name), f"only in the part {name}")(test)
     return mark
+
+
+def sample(rows: Iterable[Row], step: int) -> list[Row]:
+    """One of each `step` rows of an expensive table, from the first on. The part `slow` gets all rows."""
+    return list(rows)[::1 if is_selected("slow") else step]
 
 
 def cpu_seconds() -> float:

@@ -70,6 +70,10 @@ class Tiers(unittest.TestCase):
         self.assertEqual(self.run_suite(GYRE_PARTS="").stdout.split(), ["short"])
         self.assertEqual(self.run_suite(GYRE_PARTS="lint long").stdout.split(), ["short", "slow"])
 
+    def test_only_the_part_slow_gets_all_rows(self):
+        for parts, rows in ("long", "[0, 3]"), ("long slow", "[0, 1, 2, 3, 4]"):
+            self.assertEqual(self.run_suite(("-Bc", "import tiers; print(tiers.sample(range(5), 3))"), GYRE_PARTS=parts).stdout.strip(), rows)
+
     def test_output_is_read(self):
         costs = list(costs_of("gyre:runs / shop", self.run_suite().stderr))
         self.assertEqual([cost[1:] for cost in costs], [("default", "shop Shop.test_short"), ("long", "shop Shop.test_slow"),

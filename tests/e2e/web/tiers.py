@@ -1,0 +1,1 @@
+../../hygiene/tiers/tiers.py

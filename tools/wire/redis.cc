@@ -288,12 +288,8 @@ class RedisSession {
 
 DecodedConversation DecodeRedis(const Conversation& conversation) {
   const bool is_rejected = conversation.client().empty() && conversation.server().starts_with("-ERR ");
-  // Many protocols have lines of words, so only the first reply shows that such a line is a command.
-  WireReader server(conversation.server());
-  WireMessage reply;
-  std::string_view last;
-  const bool is_inline = conversation.ServerBytesBefore(0) == 0 && ReadRespValue(&server, 0, &last, &reply);
-  if (!is_rejected && !is_inline && !conversation.client().starts_with('*')) return {};
+  // Many protocols have lines like inline commands, so such a line does not identify Redis.
+  if (!is_rejected && !conversation.client().starts_with('*')) return {};
   return RedisSession(conversation).Decode();
 }
 

@@ -143,7 +143,8 @@ std::vector<SampleConversation> SampleConversations() {
       AfterMysqlLogin(MysqlPacket(0, "\3a") + MysqlPacket(0, "\3b") + "~~" + MysqlPacket(1, "\1") +
                           MysqlPacket(1, "\0\0\0\2\0\0\0"s),
                       "a| => ?"),
-      {"PING\r\n~~+PONG\r\n~~\r\nHSET u password \"hunter2 hunter2\"\nsubscribe a 'b c'\r\n~~:1\r\n"
+      {"SET 1 2\r\n~~+OK\r\n", ""},
+      {"*1\r\n+PING\r\n~~+PONG\r\n~~\r\nHSET u password \"hunter2 hunter2\"\nsubscribe a 'b c'\r\n~~:1\r\n"
        "*3\r\n+subscribe\r\n+a\r\n:1\r\n*3\r\n+subscribe\r\n+b c\r\n:2\r\n",
        "redis\nPING| => PONG|\nHSET u password ***| => 1|\nsubscribe a b c| => subscribe a 1; subscribe b c 2|"},
       AfterPgLogin(PgMessage("Q", "a\0"s) + "~~" + PgMessage("2", "") + PgMessage("Z", "I") + "~~" +

@@ -203,7 +203,7 @@ std::string EventRecorder::FieldsOfRequest(const ServiceCall& call) {
   fields.Set("connection", connection);
   fields.Set("received", SecondsOrNull(call.received));
   fields.Set("end", SecondsOrNull(call.ended));
-  return MembersOf(fields);
+  return Concat(MembersOf(fields), R"(,"parameters":[)", call.parameters, R"(],"rows":[)", call.rows, "]");
 }
 
 void EventRecorder::AddRequest(const ServiceCall& masked, const ServiceCall& plain, std::vector<RunEvent>* events) {

@@ -148,6 +148,23 @@ std::vector<Secret> CallersSecrets() {
   return secrets;
 }
 
+// Masks each value that the masked text lacks at its place. Values occur in `text` in their order.
+static void MaskMissingValues(std::string_view* text, Json* values) {
+  if (values->is_array()) {
+    for (Json& each : values->AsArray()) MaskMissingValues(text, &each);
+  } else if (values->is_string()) {
+    const size_t at = text->find(values->AsString());
+    if (at != std::string_view::npos) return text->remove_prefix(at + values->AsString().size());
+    *values = kMasked;
+  }
+}
+
+static void MaskValuesLikeText(std::string_view text, std::string* values) {
+  Json list = ValuesToJson(*values);
+  MaskMissingValues(&text, &list);
+  *values = ValuesFromJson(list);
+}
+
 void MaskCalls(const std::vector<Secret>& secrets, ValueMasker* masker, std::vector<ServiceCall>* calls) {
   for (const ServiceCall& call : *calls) {
     for (const std::string& value : call.masked_values) masker->Add(value);
@@ -159,6 +176,9 @@ void MaskCalls(const std::vector<Secret>& secrets, ValueMasker* masker, std::vec
         call.has_credentials |= absl::StrReplaceAll({{secret.value, ToAbsl(kMasked)}}, text) > 0;
       }
     }
+    if (!call.has_credentials) continue;
+    MaskValuesLikeText(call.request_body.empty() ? call.request : call.request_body, &call.parameters);
+    MaskValuesLikeText(call.response_body.empty() ? call.response : call.response_body, &call.rows);
   }
 }
 

@@ -103,6 +103,7 @@ class TcpStreams {
     ServiceCall call{At(asked[0]).from, At(asked[0]).to, port_};
     call.request = std::move(exchange.request.head);
     call.request_body = std::move(exchange.request.body);
+    call.parameters = std::move(exchange.request.values);
     call.request_headers = exchange.request.header_lines;
     call.has_credentials = exchange.request.has_credentials || exchange.response.has_credentials;
     for (const WireMessage* message : {&exchange.request, &exchange.response}) {
@@ -137,6 +138,7 @@ class TcpStreams {
                    ServiceCall* call) const {
     call->response = std::move(response.head);
     call->response_body = std::move(response.body);
+    call->rows = std::move(response.values);
     call->response_headers = response.header_lines;
     call->is_unfinished = !response.is_complete;
     // A server may send more on an idle connection, such as a TLS alert, and a stream has no last packet.

@@ -31,6 +31,9 @@ constexpr std::pair<const char*, int64_t ServiceCall::*> kCallNumbers[] = {{"por
 // These fields are written only to the file, and only if they are not 0.
 constexpr std::pair<const char*, int64_t ServiceCall::*> kHeaderLines[] = {
     {"request_headers", &ServiceCall::request_headers}, {"response_headers", &ServiceCall::response_headers}};
+// These fields are written only to the file, and only if they are not empty.
+constexpr std::pair<const char*, std::string ServiceCall::*> kCallValues[] = {{"parameters", &ServiceCall::parameters},
+                                                                              {"rows", &ServiceCall::rows}};
 
 std::optional<ServiceCall> ServiceCallFromJson(const Json& json, const Trace& trace) {
   bool is_valid = true;
@@ -44,6 +47,7 @@ std::optional<ServiceCall> ServiceCallFromJson(const Json& json, const Trace& tr
   for (const auto& [name, member] : kCallNumbers) call.*member = field(name, 0).AsInt();
   for (const auto& [name, member] : kCallFlags) call.*member = json.Find(name) && field(name, false).AsBool();
   for (const auto& [name, member] : kHeaderLines) call.*member = json.Find(name) ? field(name, 0).AsInt() : 0;
+  for (const auto& [name, member] : kCallValues) call.*member = ValuesFromJson(json.Field(name));
   call.has_credentials = field("masked", false).AsBool();
   const auto* outcome = std::find(std::begin(kCallOutcomes), std::end(kCallOutcomes), field("outcome", "").AsString());
   call.outcome = static_cast<ServiceCall::Outcome>(outcome - std::begin(kCallOutcomes));
@@ -58,6 +62,13 @@ std::optional<ServiceCall> ServiceCallFromJson(const Json& json, const Trace& tr
 }
 
 }  // namespace
+
+Json ValuesToJson(std::string_view values) { return ParseJson(Concat("[", values, "]")).value_or(Json::Array()); }
+
+std::string ValuesFromJson(const Json& list) {
+  const std::string text = list.is_array() ? list.Dump() : "[]";
+  return text.substr(1, text.size() - 2);
+}
 
 Json ToJson(const ServiceCall& call, const Trace& trace) {
   Json json = Json::ObjectOf({{"from", trace.endpoints[call.from].name},
@@ -80,6 +91,9 @@ absl::Status WriteServiceCalls(const std::string& path, const std::vector<Servic
     Json json = ToJson(call, trace);
     for (const auto& [name, member] : kHeaderLines) {
       if (call.*member > 0) json.Set(name, call.*member);
+    }
+    for (const auto& [name, member] : kCallValues) {
+      if (!(call.*member).empty()) json.Set(name, ValuesToJson(call.*member));
     }
     json.Set("packets", std::move(packets));
     json.AppendTo(text);

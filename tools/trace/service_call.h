@@ -54,10 +54,17 @@ struct ServiceCall {
   int64_t request_headers = 0;
   int64_t response_headers = 0;
   std::vector<uint32_t> packets = {};  // numbers in the trace, ascending; never empty
+  // Of SQL and Redis, as in WireMessage::values.
+  std::string parameters = {};
+  std::string rows = {};
 
   bool has_failed() const { return outcome == Outcome::kError || outcome >= Outcome::kRefused; }
   bool is_opaque() const { return protocol == "tls" || protocol == "tcp" || request.empty(); }
 };
+
+// The list of ServiceCall::parameters or ServiceCall::rows, and back.
+Json ValuesToJson(std::string_view values);
+std::string ValuesFromJson(const Json& list);
 
 Json ToJson(const ServiceCall& call, const Trace& trace);
 

@@ -39,6 +39,8 @@ DecodedConversation DecodeConversation(const Conversation& conversation) {
     for (WireExchange& exchange : decoded.exchanges) {
       CheckOrder(conversation, &exchange);
       for (WireMessage* message : {&exchange.request, &exchange.response}) {
+        // Secrets are searched only in the texts, so the values must not have more than those.
+        if (std::max(message->head.size(), message->body.size()) > MaxWireText()) message->values.clear();
         if (UnmaskedDecoding::is_active()) continue;
         message->has_credentials |= MaskCredentials(&message->head, &message->masked_values);
         message->has_credentials |= MaskCredentials(&message->body, &message->masked_values);

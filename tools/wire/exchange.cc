@@ -6,6 +6,7 @@
 
 #include "absl/strings/escaping.h"
 #include "sim/base/concat.h"
+#include "sim/base/json.h"
 #include "sim/base/utf8.h"
 #include "tools/secrets/detection.h"
 #include "tools/secrets/masking.h"
@@ -79,9 +80,26 @@ void AppendPart(std::string_view separator, std::string_view part, std::string* 
   NoteGap(WireGap::kCut);
 }
 
-void AppendValue(std::string_view name, std::string_view value, std::string* text, WireMessage* message) {
-  const bool is_secret = !name.empty() && IsCredential(name, value);
-  AppendPart(", ", is_secret ? message->Mask(value) : value, text);
+void AppendElement(std::string_view json, std::string* list) {
+  if (!list->empty() && !list->ends_with('[')) *list += ',';
+  *list += json;
+}
+
+void AppendValue(const WireValue& value, std::string* list) {
+  AppendElement(value.has_value() ? "" : "null", list);
+  if (value.has_value()) AppendJsonString(*value, *list);
+}
+
+void WireRow::Add(std::string_view name, WireValue value) {
+  if (value.has_value() && !name.empty() && IsCredential(name, *value)) value = std::string(message_.Mask(*value));
+  if (text_.size() <= max_text) AppendValue(value, &values_);
+  AppendPart(", ", !value.has_value() ? "NULL" : value->empty() ? "''" : std::string_view(*value), &text_);
+}
+
+void WireRow::Finish() {
+  if (text_.empty() || message_.body.size() > max_text) return;
+  AppendPart(" ", Concat("(", text_, ")"), &message_.body);
+  AppendElement(Concat("[", values_, "]"), &message_.values);
 }
 
 bool IsPlainText(std::string_view bytes) {

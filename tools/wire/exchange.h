@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -69,6 +70,9 @@ struct WireMessage {
   bool has_credentials = false;  // its bytes have a secret that its texts lack
   std::vector<std::string> masked_values = {};
   int64_t header_lines = 0;  // at the start of `body`
+  bool is_compressed = false;
+  // The parameters or rows that its text shows, as JSON lists with commas between them. Empty if the text is cut.
+  std::string values = {};
 
   bool exists() const { return end > begin; }
   // Records a credential, and returns the text to show instead.
@@ -114,9 +118,28 @@ class WireExchanges {
 // Appends `part`, after `separator` if the text is not empty. Truncates the text at MaxWireText, and marks the cut.
 void AppendPart(std::string_view separator, std::string_view part, std::string* text);
 
-// Appends a value of a row, or a parameter, to `text`. If the value is a credential by `name`, appends a mask instead
-// and marks the message.
-void AppendValue(std::string_view name, std::string_view value, std::string* text, WireMessage* message);
+// A value of SQL or Redis as text. nullopt is NULL.
+using WireValue = std::optional<std::string>;
+
+// Appends a JSON value or an opening bracket to a list that may be open, after a comma if it needs one.
+void AppendElement(std::string_view json, std::string* list);
+void AppendValue(const WireValue& value, std::string* list);
+
+// A row of an SQL result, or the parameters of one execution.
+class WireRow {
+ public:
+  explicit WireRow(WireMessage* message) : message_(*message) {}
+
+  // Masks a value that is a credential by `name`.
+  void Add(std::string_view name, WireValue value);
+  // Appends the row to the message, unless it has no values. The body shows it as "(7, paid, NULL)".
+  void Finish();
+
+ private:
+  WireMessage& message_;
+  std::string text_;
+  std::string values_;
+};
 
 // Whether the bytes are UTF-8 without control characters other than white space.
 bool IsPlainText(std::string_view bytes);

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "sim/base/hex.h"
+#include "tools/wire/compression.h"
 #include "tools/wire/exchange.h"
 #include "tools/wire/wire_reader.h"
 
@@ -78,8 +79,7 @@ std::string GrpcMessagesText(std::string_view bytes) {
     const bool is_compressed = reader.Byte() != 0;
     const std::string_view message = reader.Take(reader.BigEndian(4));
     if (!reader.ok()) break;
-    if (is_compressed) NoteGap(WireGap::kCompressed);
-    AppendPart("\n", is_compressed ? TextOrSize(message) : ProtobufOrBytes(message, 0), &text);
+    AppendPart("\n", is_compressed ? ProtobufOrBytes(Decompressed(message), 0) : ProtobufOrBytes(message, 0), &text);
   }
   return text;
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "tools/wire/compression.h"
 #include "tools/wire/decode.h"
 #include "tools/wire/http_header.h"
 
@@ -44,6 +45,7 @@ class Http1Parser {
     message_.head = is_request ? llhttp_method_name(static_cast<llhttp_method_t>(parser_.method)) : Concat(status());
     message_.is_error = status() >= 500;
     AppendPart(" ", target_, &message_.head);
+    if (message_.is_compressed) content_ = Decompressed(content_);
     AppendPart("\n", TextOrSize(content_), &message_.body);
     return std::move(message_);
   }

@@ -12,6 +12,7 @@
 #include "sim/base/concat.h"
 #include "tools/secrets/detection.h"
 #include "tools/secrets/masking.h"
+#include "tools/wire/compression.h"
 #include "tools/wire/decode.h"
 #include "tools/wire/grpc.h"
 #include "tools/wire/http_header.h"
@@ -141,7 +142,9 @@ WireMessage MessageOfHalf(const Http2Half& half, bool is_login) {
   if (half.is_grpc && !half.path.empty()) message.head = "gRPC";
   AppendPart(" ", half.path, &message.head);
   AppendPart(": ", half.grpc_message, &message.head);
-  const std::string content = half.is_grpc ? GrpcMessagesText(half.content) : TextOrSize(half.content);
+  const std::string content = half.is_grpc
+                                  ? GrpcMessagesText(half.content)
+                                  : TextOrSize(message.is_compressed ? Decompressed(half.content) : half.content);
   AppendPart("\n", is_login && !UnmaskedDecoding::is_active() ? kMasked : content, &message.body);
   message.has_credentials |= is_login;
   return message;
@@ -161,7 +164,7 @@ DecodedConversation DecodeHttp2(const Conversation& conversation) {
   WireExchanges exchanges;
   bool is_whole = server.stop() == SIZE_MAX;
   for (const auto& [id, request] : client.Read(conversation.client(), NGHTTP2_CLIENT_MAGIC_LEN)) {
-    if (!request.message.exists()) continue;
+    if (!request.message.exists() || exchanges.is_full()) continue;
     is_whole &= !request.message.head.empty();
     if (request.message.head.empty()) continue;
     const bool is_login = request.is_grpc && IsLoginMethod(request.path);

@@ -20,7 +20,7 @@ void AddHttpHeader(std::string_view name, std::string_view value, WireMessage* m
                                                    "user-agent",  "vary",           "x-content-type-",
                                                    "x-forwarded-"};
   const std::string lower = absl::AsciiStrToLower(ToAbsl(name));
-  if (lower == "content-encoding" && value != "identity") NoteGap(WireGap::kCompressed);
+  if (lower == "content-encoding" && value != "identity") message->is_compressed = true;
   const bool is_key = lower.ends_with("-key") && !absl::StrContains(lower, "idempotency");
   const bool is_secret = IsCredentialName(name) || is_key || absl::StrContains(lower, "auth-") ||
                          absl::StrContains(lower, "session") || value.starts_with("Bearer ");

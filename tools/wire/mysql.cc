@@ -88,13 +88,13 @@ uint64_t ReadMysqlLength(WireReader* reader) {
   return first < 0xfc ? first : reader->LittleEndian(first == 0xfc ? 2 : first == 0xfd ? 3 : 8);
 }
 
-std::string ReadMysqlString(WireReader* reader, uint8_t type = 0) {
+WireValue ReadMysqlString(WireReader* reader, uint8_t type = 0) {
   if (reader->rest().starts_with('\xfb')) {
     reader->Byte();
-    return "NULL";
+    return std::nullopt;
   }
   const std::string_view value = reader->Take(ReadMysqlLength(reader));
-  return type == kMysqlBit ? BytesText(value) : value.empty() ? "''" : TextOrSize(value);
+  return type == kMysqlBit ? BytesText(value) : TextOrSize(value);
 }
 
 // The fields that a value lacks are zero.
@@ -116,7 +116,7 @@ std::string ReadMysqlTime(uint8_t type, WireReader value) {
   return text;
 }
 
-std::string ReadMysqlBinary(const MysqlColumn& column, WireReader* reader) {
+WireValue ReadMysqlBinary(const MysqlColumn& column, WireReader* reader) {
   const auto integer = [&](size_t size) {
     const uint64_t value = reader->LittleEndian(size);
     const size_t unused = 64 - 8 * size;
@@ -148,18 +148,24 @@ std::string ReadMysqlBinary(const MysqlColumn& column, WireReader* reader) {
 }
 
 // `nulls` has a bit for each column, from `first_bit` on. The row lacks the values in `sent_ahead`.
-std::string ReadMysqlBinaryRow(const std::vector<MysqlColumn>& columns, std::string_view nulls, size_t first_bit,
-                               WireReader* reader, WireMessage* message,
-                               const std::map<uint64_t, std::string>& sent_ahead = {}) {
-  std::string text;
+void ReadMysqlBinaryRow(const std::vector<MysqlColumn>& columns, std::string_view nulls, size_t first_bit,
+                        WireReader* reader, WireMessage* message,
+                        const std::map<uint64_t, std::string>& sent_ahead = {}) {
+  WireRow row(message);
   for (size_t i = 0, bit = first_bit; i < columns.size() && bit / 8 < nulls.size() && reader->ok(); ++i, ++bit) {
     const bool is_null = (static_cast<uint8_t>(nulls[bit / 8]) >> (bit % 8) & 1) != 0;
-    const std::string value = sent_ahead.contains(i) ? TextOrSize(sent_ahead.at(i))
-                              : is_null              ? "NULL"
-                                                     : ReadMysqlBinary(columns[i], reader);
-    AppendValue(columns[i].credential, value, &text, message);
+    row.Add(columns[i].credential, sent_ahead.contains(i) ? TextOrSize(sent_ahead.at(i))
+                                   : is_null              ? WireValue()
+                                                          : ReadMysqlBinary(columns[i], reader));
   }
-  return text;
+  row.Finish();
+}
+
+void ReadMysqlTextRow(const std::vector<MysqlColumn>& columns, WireReader reader, WireMessage* message) {
+  WireRow row(message);
+  for (size_t i = 0; reader.has_more() && i < columns.size(); ++i)
+    row.Add(columns[i].credential, ReadMysqlString(&reader, columns[i].type));
+  row.Finish();
 }
 
 // A definition begins with the catalog, the schema, two names of the table, and two names of the column.
@@ -233,9 +239,7 @@ class MysqlSession {
       request.head = command == kComFetch ? "fetch" : "";
       if (statement->text.empty()) NoteGap(WireGap::kSkipped);
       AppendPart(" ", statement->text.empty() ? "execute" : statement->text, &request.head);
-      if (command == kComExecute && statement->parameter_count > 0) {
-        request.body = Concat("(", ReadParameters(packet, statement, &request), ")");
-      }
+      if (command == kComExecute && statement->parameter_count > 0) ReadParameters(packet, statement, &request);
       if (command == kComBulkExecute) ReadBulkParameters(packet, statement, &request);
     } else {
       request.head = command == kComPing ? "ping" : Concat("command ", int{command});
@@ -315,24 +319,24 @@ class MysqlSession {
     constexpr uint64_t kHasTypes = 128;
     if ((packet.LittleEndian(2) & kHasTypes) != 0) ReadTypes(&packet, statement->parameter_count, false, statement);
     while (packet.has_more() && !statement->parameters.empty()) {
-      std::string text;
+      WireRow row(request);
       for (const MysqlColumn& column : statement->parameters) {
         const uint8_t keyword = packet.Byte();
-        const std::string value = keyword == 0 ? ReadMysqlBinary(column, &packet) : keyword == 1 ? "NULL" : "DEFAULT";
-        AppendValue(column.credential, value, &text, request);
+        row.Add(column.credential, keyword == 0   ? ReadMysqlBinary(column, &packet)
+                                   : keyword == 1 ? WireValue()
+                                                  : "DEFAULT");
       }
-      AppendPart(" ", Concat("(", text, ")"), &request->body);
+      row.Finish();
     }
   }
 
-  std::string ReadParameters(WireReader packet, MysqlStatement* statement, WireMessage* request) const {
+  void ReadParameters(WireReader packet, MysqlStatement* statement, WireMessage* request) const {
     const bool has_names = (capabilities_ & kMysqlQueryAttributes) != 0;
     packet.Take(5);  // the flags and the iteration count
     const uint64_t count = has_names ? ReadMysqlLength(&packet) : statement->parameter_count;
     const std::string_view nulls = packet.Take((count + 7) / 8);
     if (packet.Byte() == 1) ReadTypes(&packet, count, has_names, statement);
-    return ReadMysqlBinaryRow(statement->parameters, nulls, 0, &packet, request,
-                              std::exchange(statement->long_data, {}));
+    ReadMysqlBinaryRow(statement->parameters, nulls, 0, &packet, request, std::exchange(statement->long_data, {}));
   }
 
   // Several statements in one query, and a stored procedure, have several results.
@@ -357,15 +361,12 @@ class MysqlSession {
     uint64_t rows = 0;
     WireReader row = ReadMysqlPacket(reply);
     for (; row.has_more() && static_cast<uint8_t>(row.rest()[0]) < 0xfe; row = ReadMysqlPacket(reply), ++rows) {
-      std::string text;
       if (is_binary) {
         row.Byte();
-        text = ReadMysqlBinaryRow(columns, row.Take((columns.size() + 9) / 8), 2, &row, response);
+        ReadMysqlBinaryRow(columns, row.Take((columns.size() + 9) / 8), 2, &row, response);
+      } else {
+        ReadMysqlTextRow(columns, row, response);
       }
-      for (size_t i = 0; !is_binary && row.has_more() && i < columns.size(); ++i) {
-        AppendValue(columns[i].credential, ReadMysqlString(&row, columns[i].type), &text, response);
-      }
-      AppendPart(" ", Concat("(", text, ")"), &response->body);
     }
     if (uint64_t status = 0; !reply->ok() || ReadMysqlStatus(row, response, &status)) return 0;
     const bool is_open = rows == 0 && (StatusAtEnd(row) & kMysqlHasCursor) != 0;

@@ -108,22 +108,22 @@ PgFields ReadPgColumns(WireReader reader) {
   return columns;
 }
 
-// Appends a counted list of values to the body: "(7, paid, NULL)". `unknown` stands for a field without a description.
+// Appends a counted list of values to the message. `unknown` stands for a field without a description.
 void ReadPgValues(WireReader* reader, const std::vector<PgField>& fields, const std::vector<bool>& is_binary,
                   PgField unknown, WireMessage* message) {
-  std::string text;
+  WireRow row(message);
   for (uint64_t i = 0, count = reader->BigEndian(2); i < count && reader->ok(); ++i) {
     const uint64_t size = reader->BigEndian(4);
     const PgField& field = i < fields.size() ? fields[i] : unknown;
-    std::string value = "NULL";
+    WireValue value;
     if (size != UINT32_MAX) {
       const std::string_view bytes = reader->Take(size);
       const bool is_text = is_binary.empty() || !is_binary[std::min<size_t>(i, is_binary.size() - 1)];
       value = is_text ? TextOrSize(bytes) : PgBinaryText(field.type, bytes);
     }
-    AppendValue(field.credential, value.empty() ? "''" : value, &text, message);
+    row.Add(field.credential, std::move(value));
   }
-  if (!text.empty()) AppendPart(" ", Concat("(", text, ")"), &message->body);
+  row.Finish();
 }
 
 std::string ReadPgError(WireReader fields) {

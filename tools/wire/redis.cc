@@ -24,10 +24,16 @@ constexpr std::string_view kRespLineEnd = "\r\n";
 // A script or a JSON document that mentions a password is not the name of the next argument.
 bool IsRedisName(std::string_view word) { return word.find_first_of(" \"'=") == std::string_view::npos; }
 
+void AddRedisValue(const WireValue& value, WireMessage* message) {
+  if (message->head.size() <= MaxWireText()) AppendValue(value, &message->values);
+  AppendPart(" ", !value.has_value() ? "(nil)" : value->empty() ? "\"\"" : std::string_view(*value), &message->head);
+}
+
 // `last` is the string before this one, which may be its key or field: HSET user password VALUE.
 void AddRedisString(std::string_view value, std::string_view* last, WireMessage* message) {
   const bool is_secret = IsRedisName(*last) && IsCredential(*last, value);
-  AppendPart(" ", is_secret ? message->Mask(value) : value.empty() ? "\"\"" : TextOrSize(value), &message->head);
+  AddRedisValue(is_secret && !UnmaskedDecoding::is_active() ? std::string(message->Mask(value)) : TextOrSize(value),
+                message);
   *last = is_secret ? "" : value;
 }
 
@@ -58,12 +64,11 @@ int64_t ReadInlineCommand(WireReader* reader, WireMessage* message) {
 bool ReadRespValue(WireReader* reader, int depth, std::string_view* last, WireMessage* message) {
   const auto type = static_cast<char>(reader->Byte());
   const auto is_one_of = [&](std::string_view types) { return types.contains(type); };
-  const auto add = [&](std::string_view word) { AppendPart(" ", word.empty() ? "\"\"" : word, &message->head); };
   const std::string_view line = reader->Until(kRespLineEnd);
   if (!reader->ok() || depth > kMaxRespDepth) return false;
   message->is_error |= is_one_of("-!");
   if (is_one_of("+-:,(#_")) {
-    add(type == '_' ? "(nil)" : line);
+    AddRedisValue(type == '_' ? WireValue() : std::string(line), message);
     return true;
   }
   int32_t size = 0;
@@ -75,8 +80,8 @@ bool ReadRespValue(WireReader* reader, int depth, std::string_view* last, WireMe
     }
     return !reader->rest().starts_with('|') && ReadRespValue(reader, depth, last, message);
   }
-  if (size < 0 || (size == 0 && is_one_of("*~>%"))) {
-    add(size < 0 ? "(nil)" : "(empty)");
+  if (size < 0) {
+    AddRedisValue(std::nullopt, message);
     return true;
   }
   if (is_one_of("$=!")) {
@@ -85,11 +90,13 @@ bool ReadRespValue(WireReader* reader, int depth, std::string_view* last, WireMe
     AddRedisString(value, last, message);
     return reader->Take(2) == kRespLineEnd;
   }
-  if (depth > 0) add("[");
+  AppendPart(" ", size == 0 ? "(empty)" : depth > 0 ? "[" : "", &message->head);
+  if (depth > 0) AppendElement("[", &message->values);
   for (int64_t left = int64_t{size} * (type == '%' ? 2 : 1); left > 0; --left) {
     if (!ReadRespValue(reader, depth + 1, last, message)) return false;
   }
-  if (depth > 0) add("]");
+  if (depth > 0 && size > 0) AppendPart(" ", "]", &message->head);
+  if (depth > 0) message->values += ']';
   return true;
 }
 
@@ -169,6 +176,7 @@ class RedisSession {
         break;
       }
       request.end = client_.offset();
+      request.values = Concat("[", request.values, "]");
       AddPushes(request);
       Answer({std::move(request)});
     }
@@ -185,6 +193,7 @@ class RedisSession {
     std::string_view last;
     const bool is_read = is_snapshot ? ReadRespSnapshot(&server_, &reply_) : ReadRespValue(&server_, 0, &last, &reply_);
     is_malformed_ = !is_read && server_.ok();
+    reply_.values = Concat("[", reply_.values, "]");
     if (!is_read) reply_ = {.begin = reply_.begin, .is_complete = false};
     reply_.end = server_.offset();
   }
@@ -240,6 +249,7 @@ class RedisSession {
       CountSubscriptions(family);
       const WireMessage reply = TakeReply();
       AppendPart("; ", reply.head, &exchange->response.head);
+      AppendElement(reply.values, &exchange->response.values);
       exchange->response.end = reply.end;
       exchange->response.has_credentials |= reply.has_credentials;
     }

@@ -157,8 +157,11 @@ class Requests(runs.RunsTestCase):
             if event["request"].startswith(("log in as", "prepare ", "sync")) or event["response"] == "skipped after an error":
                 continue
             # MariaDB logs the parameter of a statement, but not the rows of a bulk statement.
-            values = re.findall(r"\d+", event["request_body"])
+            values = [value for value, in event["parameters"]]
             bulks += [list(map(int, values))] * (len(values) > 1)
+            if event["request"].startswith("SELECT id FROM"):
+                limit = values[0] if values else event["request"].split()[-1]
+                self.assertEqual(sorted(event["rows"], key=lambda row: int(row[0])), [[str(id)] for id in range(int(limit))])
             seen[event["to"]].append(event["request"].replace("?", values[0] if len(values) == 1 else "?"))
         self.assertEqual(bulks, [list(range(1000)), [1000, 7, 1001]])
         self.maxDiff = None

@@ -47,6 +47,34 @@ TEST_CASE("a connection that ends anywhere after its first message has no gap") 
   }
 }
 
+TEST_CASE("values keep their bounds, and show no credentials") {
+  const std::vector<WireExchange> redis =
+      DecodeConversation(
+          ConversationOf("*3\r\n$4\r\nMGET\r\n$3\r\na b\r\n$0\r\n\r\n~~*4\r\n$5\r\n(nil)\r\n$-1\r\n*0\r\n*1\r\n:7\r\n"))
+          .exchanges;
+  CHECK(redis[0].request.values == R"(["MGET","a b",""])");
+  CHECK(redis[0].response.values == R"json(["(nil)",null,[],["7"]])json");
+  WireMessage message;
+  WireRow row(&message);
+  for (const WireValue& value : {WireValue("a, b"), WireValue("NULL"), WireValue(), WireValue("")}) row.Add("", value);
+  row.Add("password", "hunter2");
+  row.Finish();
+  CHECK(message.body == "(a, b, NULL, NULL, '', ***)");
+  CHECK(message.values == R"(["a, b","NULL",null,"","***"])");
+}
+
+TEST_CASE("a compressed body is shown, unless it is damaged") {
+  for (const char* hex : {"1f8b08000000000002032b48cc4c512829cf4c4e05006f2d9e270a000000",
+                          "28b52ffd0458510000706169642074776963659e49fece"}) {
+    const std::string start = "GET / HTTP/1.0\r\n\r\n~~HTTP/1.0 200 OK\r\nContent-Encoding: x\r\n\r\n";
+    const std::string body = BytesOfHex(hex).value();
+    const DecodedConversation decoded = DecodeConversation(ConversationOf(start + body));
+    CHECK(decoded.gap == WireGap::kNone);
+    CHECK(decoded.exchanges[0].response.body.ends_with("\npaid twice"));
+    CHECK(DecodeConversation(ConversationOf(start + body.substr(0, 15))).gap == WireGap::kCompressed);
+  }
+}
+
 TEST_CASE("the output is bounded") {
   CHECK(DecodeTurns("GET / HTTP/1.0\r\n\r\n~~HTTP/1.0 200 OK\r\n\r\n" + std::string(1 << 20, 'x'))
             .ends_with("x... (truncated)"));

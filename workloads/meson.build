@@ -1,7 +1,7 @@
 workloads_lib = static_library('workloads',
   'bank.cc', 'broadcast.cc', 'commands.cc', 'counter.cc', 'echo.cc', 'final_reads.cc', 'g_set.cc', 'judges.cc',
   'kafka.cc', 'kafka_generator.cc', 'key_groups.cc',
-  'kinds.cc', 'lin_kv.cc', 'lock.cc', 'program.cc', 'program_check.cc', 'program_load.cc', 'program_script.cc',
+  'kinds.cc', 'lin_kv.cc', 'lock.cc', 'own_time.cc', 'program.cc', 'program_check.cc', 'program_load.cc', 'program_script.cc',
   'queue.cc', 'registry.cc', 'repeated_test.cc', 'rpc.cc', 'rpc_client.cc', 'scripts.cc', 'signatures.cc',
   'surges.cc', 'topologies.cc', 'txn.cc', 'txn_generator.cc', 'unique_ids.cc', 'unique_writes.cc', 'workload.cc',
   'serial/background_race.cc',

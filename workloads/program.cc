@@ -4,7 +4,6 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -17,6 +16,7 @@
 #include "checkers/witness.h"
 #include "sim/base/child_process.h"
 #include "sim/base/concat.h"
+#include "workloads/own_time.h"
 
 namespace gyre {
 namespace {
@@ -24,6 +24,7 @@ namespace {
 constexpr int kProtocolDescriptor = 3;
 constexpr size_t kPipeBytes = 64 << 10;
 constexpr size_t kShownOutputBytes = 3000;
+constexpr size_t kKeptOutputBytes = 1 << 20;
 constexpr size_t kMaxResponseBytes = 64u << 20;
 constexpr uint64_t kMaxQuestions = 100'000;  // for one request
 constexpr size_t kMaxLabelBytes = 200;
@@ -37,9 +38,10 @@ pid_t StartWorkload(const Program& program, const std::string& directory, int so
   std::vector<std::string> words = program.interpreter;
   words.push_back(program.bin);
   words.insert(words.end(), program.args.begin(), program.args.end());
-  // Python must iterate over sets in the same order in every run, and must leave the user's directory as it is.
+  // Python must iterate over sets in the same order in every run, must leave the user's directory as it is, and must
+  // not hold back what a check prints.
   std::vector<std::string> variables = {Concat("GYRE_WORKLOAD_FD=", kProtocolDescriptor), "PYTHONDONTWRITEBYTECODE=1",
-                                        "PYTHONHASHSEED=0"};
+                                        "PYTHONHASHSEED=0", "PYTHONUNBUFFERED=1"};
   for (const auto& [name, value] : program.env) {
     if (name != "PYTHONHASHSEED") variables.push_back(Concat(name, "=", value));
   }
@@ -220,16 +222,13 @@ void WorkloadProgram::ReadOutput() {
   const ssize_t count = read(output_.get(), bytes, sizeof bytes);
   if (count == 0) output_.Reset();
   if (count > 0) printed_.append(bytes, static_cast<size_t>(count));
-  printed_.erase(0, printed_.size() - std::min(printed_.size(), kShownOutputBytes));
+  printed_.erase(0, printed_.size() - std::min(printed_.size(), kKeptOutputBytes));
 }
 
 bool WorkloadProgram::Await(int16_t events) {
-  constexpr int64_t kNsPerSecond = 1'000'000'000;
-  timespec left{limit_.ns() / kNsPerSecond, limit_.ns() % kNsPerSecond};
-  // Unlike its wrapper, the system call subtracts the time that has passed. The host's watchdog keeps interrupting it.
-  while (limit_ == Duration() || left.tv_sec > 0 || left.tv_nsec > 0) {
+  for (OwnTime time(pid_); limit_ == Duration() || time.Elapsed() < limit_;) {
     pollfd polled[] = {{socket_.get(), events, 0}, {output_.get(), POLLIN, 0}};
-    if (syscall(SYS_ppoll, polled, 2, limit_ == Duration() ? nullptr : &left, nullptr, 0) == 0) break;
+    poll(polled, 2, OwnTime::kSampleMs);
     if (polled[1].revents != 0) ReadOutput();
     if (polled[0].revents != 0) return true;
   }
@@ -293,8 +292,11 @@ absl::Status WorkloadProgram::AddLabels(const Json& request, const Json& respons
     return absl::InvalidArgumentError(Concat("The ", role_, " counted the labels ", Quoted(*labels), " in ", type,
                                              ". A label is a text of up to ", kMaxLabelBytes, " bytes."));
   }
-  std::set<std::string>& known = type == "generate" ? labels_.by_generate[*response.Find("op")] : labels_.by_checks;
-  for (const Json& label : labels->AsArray()) known.insert(label.AsString());
+  LabelCounts& known = type == "generate" ? labels_.by_generate[*response.Find("op")] : labels_.by_checks[type];
+  for (const Json& label : labels->AsArray()) {
+    const int64_t count = std::max<int64_t>(response.Field("counts").IntField(label.AsString()), 1);
+    known[label.AsString()] = std::max(known[label.AsString()], static_cast<uint64_t>(count));
+  }
   return absl::OkStatus();
 }
 
@@ -311,6 +313,8 @@ absl::StatusOr<Json> WorkloadProgram::CheckEvents(std::string_view events) {
   const Json request = Json::ObjectOf({{"type", "check_events"}});
   const auto parts = static_cast<int64_t>(1 + events.size() / kEventBytesPerLimit);
   const Duration usual = std::exchange(limit_, limit_ * parts);
+  ReadOutput();
+  printed_.clear();
   for (const std::string_view part : {std::string_view(R"({"type":"check_events","events":)"), events, {"}\n"}}) {
     SendText(part);
   }
@@ -318,6 +322,7 @@ absl::StatusOr<Json> WorkloadProgram::CheckEvents(std::string_view events) {
     return absl::StatusOr<Json>(Mistake(request, Concat("sent ", Quoted(message))));
   });
   limit_ = usual;
+  ReadOutput();
   return violation;
 }
 

@@ -10,7 +10,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -54,11 +53,14 @@ struct WorkloadDescription {
   bool checks_history() const { return has_model || checks || checks_final || !checker.empty() || serial.has_value(); }
 };
 
+using LabelCounts = std::map<std::string, uint64_t>;
+
 // The labels that a program has counted.
 struct CountedLabels {
-  std::set<std::string> by_checks;
+  // By the type of request. gyre also checks beginnings of a history, so a label has its highest count.
+  std::map<std::string, LabelCounts> by_checks;
   // By operation, because gyre also generates operations that no client invokes.
-  std::map<Json, std::set<std::string>, JsonLess> by_generate;
+  std::map<Json, LabelCounts, JsonLess> by_generate;
 };
 
 class WorkloadProgram {
@@ -66,7 +68,7 @@ class WorkloadProgram {
   // Returns the value for a question of the program, such as {"draw": 3}.
   using Answerer = absl::FunctionRef<absl::StatusOr<Json>(const Json& question)>;
 
-  // Starts `program` in `directory`, and reads its description. `limit` is the real time for each response.
+  // Starts `program` in `directory`, and reads its description. `limit` is the OwnTime for each response.
   // `before_exec` is called in the child process. `role` names the program in errors.
   static absl::StatusOr<std::unique_ptr<WorkloadProgram>> Start(const Program& program, const std::string& directory,
                                                                 Duration limit,
@@ -93,12 +95,15 @@ class WorkloadProgram {
   absl::StatusOr<Json> CheckHistory(Json::Array history);
   // Returns the violation, or null. `events` is a JSON array, which is too large to build as a value.
   absl::StatusOr<Json> CheckEvents(std::string_view events);
+  // After CheckEvents, the last MiB of what the program printed during that call. It is not escaped.
+  const std::string& printed() const { return printed_; }
 
  private:
   WorkloadProgram(Duration limit, const char* role) : limit_(limit), role_(role) {}
 
   absl::Status Spawn(const Program& program, const std::string& directory, const std::function<void()>& before_exec);
   absl::Status Describe();
+  // Reads what the program has printed so far.
   void ReadOutput();
   // Waits for poll(2) events of the socket, and reads the program's output meanwhile. Returns false after the limit.
   bool Await(int16_t events);

@@ -66,6 +66,7 @@ void WriteExercise(const Coverage& coverage, Json* json) {
   const std::map<std::string, bool>& lines = coverage.model_lines;
   if (!lines.empty()) json->Set("model_lines", Json::Object(lines.begin(), lines.end()));
   if (!coverage.outages.empty()) json->Set("outages", Json::Object(coverage.outages.begin(), coverage.outages.end()));
+  if (!coverage.figures.empty()) json->Set("figures", Json::Object(coverage.figures.begin(), coverage.figures.end()));
   if (coverage.planned_seeds > 0) json->Set("planned_seeds", coverage.planned_seeds);
   if (coverage.most_in_flight > 0) json->Set("most_in_flight", coverage.most_in_flight);
   if (coverage.errors.count > 0) json->Set("errors_without_faults", ToJson(coverage.errors));
@@ -104,6 +105,11 @@ void ReadExercise(const Json& json, Coverage* coverage) {
   for (const Json& row : json.ArrayField("failovers")) {
     coverage->failovers[row.StringField("node")] = {{CountIn(row, "while_dead"), CountIn(row, "served_while_dead")},
                                                 {CountIn(row, "while_silent"), CountIn(row, "served_while_silent")}};
+  }
+  if (const Json& figures = json.Field("figures"); figures.is_object()) {
+    for (const auto& [name, value] : figures.AsObject()) {
+      if (value.is_number() && value.kind() != Json::Kind::kBigInteger) coverage->figures[name] = value.AsDouble();
+    }
   }
   const Json& warnings = json.Field("warnings");
   if (!warnings.is_object()) return;
@@ -216,6 +222,7 @@ Json ToJson(const Coverage& coverage) {
   Json::Array assertions;
   for (const AssertionSeen& seen : coverage.assertions) {
     assertions.emplace_back(Json::Array{seen.kind, seen.message, seen.place, seen.met});
+    if (seen.count > 0) assertions.back().AsArray().emplace_back(seen.count);
   }
   if (!assertions.empty()) json.Set("assertions", std::move(assertions));
   for (const auto& [name, list] : {std::pair("commands", &coverage.commands), {"operations", &coverage.operations}}) {
@@ -256,12 +263,13 @@ absl::StatusOr<Coverage> CoverageFromJson(const Json& json) {
   if (assertions == nullptr) return coverage;
   if (!assertions->is_array()) return wrong;
   for (const Json& row : assertions->AsArray()) {
-    const bool whole = row.is_array() && row.AsArray().size() == 4 && row.AsArray()[3].is_bool() &&
+    const bool whole = row.is_array() && row.AsArray().size() >= 4 && row.AsArray()[3].is_bool() &&
                        std::all_of(row.AsArray().begin(), row.AsArray().begin() + 3, is_text);
     if (!whole) return wrong;
     const Json::Array& parts = row.AsArray();
     coverage.assertions.push_back(
         {parts[0].AsString(), parts[1].AsString(), parts[2].AsString(), parts[3].AsBool()});
+    if (parts.back().is_int() && parts.back().AsInt() > 0) coverage.assertions.back().count = parts.back().AsUint();
   }
   return coverage;
 }

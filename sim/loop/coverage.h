@@ -34,6 +34,7 @@ struct AssertionSeen {
   std::string place;    // "raft.py:120"; empty: not known
   // Whether the program came to it; if it is "sometimes", with a true condition.
   bool met = false;
+  uint64_t count = 0;  // how often a label occurred
 
   auto operator<=>(const AssertionSeen& other) const = default;
 };
@@ -154,6 +155,7 @@ struct Coverage {
   TrialsSeen trials = {};
   std::map<std::string, FailoversSeen> failovers = {};  // by node
   std::map<std::string, std::string> warnings = {};     // of a valid run: one line for each kind of finding
+  std::map<std::string, double> figures = {};           // by name (tools/run/figures.h)
 
   bool operator==(const Coverage& other) const = default;
 };

@@ -67,7 +67,8 @@ absl::StatusOr<TestSetting> SettingOf(const std::string& key, const toml::node& 
 
 // `service.db = ...` above the first test. A test can be named [service] too, which TOML makes the same table.
 bool IsSharedCommands(const std::string& key, const toml::node& table, std::string_view text) {
-  if ((key != "service" && key != "setup") || !table.is_table() || table.as_table()->is_inline()) return false;
+  if ((key != "service" && key != "setup" && key != "at-most") || !table.is_table() || table.as_table()->is_inline())
+    return false;
   const std::vector<absl::string_view> lines = absl::StrSplit(ToAbsl(text), '\n');
   return !absl::StartsWith(absl::StripLeadingAsciiWhitespace(lines[table.source().begin.line - 1]), "[");
 }

@@ -218,6 +218,7 @@ std::string ToText(const CheckedHistory& judged) {
     text += Concat("  and ", anomalies.size() - kAnomaliesShown, " more; --json lists their kinds\n");
   }
   for (const std::string& note : judged.notes) text += Concat("  ", EscapeForTerminal(note), "\n");
+  text += judged.printed;
   if (!judged.pictures.empty()) text += Concat("  Picture: ", ShellWord(judged.pictures.front()), "\n");
   for (const std::string& difference : judged.differences) {
     text += Concat("  NOT AS EXPECTED: ", EscapeForTerminal(difference), "\n");

@@ -252,6 +252,7 @@ absl::Status CheckEventsOfRun(const JudgementRequest& request, const HistorySour
   const absl::StatusOr<Verdict> verdict = properties.CheckStored(source.name, history);
   if (!verdict.ok()) return verdict.status();
   AddProperties(*verdict, &out->verdict);
+  out->printed = PrintedText(properties.printed());
   const std::string labels =
       LabelsText(properties.Labels(history).value_or(std::vector<AssertionSeen>()), out->verdict.valid);
   out->notes.push_back(

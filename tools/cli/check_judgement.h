@@ -32,6 +32,7 @@ struct CheckOutcome {
   Verdict verdict;
   Validity as_others = Validity::kUnknown;  // the verdict of tools that report unchecked histories as valid
   std::vector<std::string> notes;           // sentences
+  std::string printed;                      // by check_events, as in PrintedText
 };
 
 // May rename the history's operations to the names that its kind uses. Positions do not change.

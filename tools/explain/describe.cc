@@ -131,9 +131,9 @@ void Describe(const RunConfig& config, const std::string& directory, RunResult* 
   }
   result->text = LineOfFirstProblem(config, *result);
   for (Obligation& each : result->obligations) {
-    if (!each.evidence.empty()) continue;
-    each.evidence = Shortened(InOneLine(EvidenceAgainst(each, config, *result)), kLineColumns);
-    if (result->text.empty()) result->text = each.evidence;
+    if (each.evidence.empty())
+      each.evidence = Shortened(InOneLine(EvidenceAgainst(each, config, *result)), kLineColumns);
+    if (result->text.empty() && each.state != Obligation::State::kMet) result->text = each.evidence;
   }
   result->results.Set("obligations", ToJson(result->obligations));
   for (const RunFinding& finding : result->simulation.findings) {

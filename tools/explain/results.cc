@@ -21,12 +21,13 @@
 #include "tools/explain/command_hints.h"
 #include "tools/explain/story/story.h"
 #include "tools/explain/sweep_exercise.h"
-#include "tools/explain/trials_text.h"
 #include "tools/explain/sweep_labels.h"
+#include "tools/explain/trials_text.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/run_options.h"
 #include "tools/run/fault_schedule.h"
+#include "tools/run/properties.h"
 #include "tools/run/run.h"
 #include "tools/run/thread_schedule.h"
 #include "tools/search/changes.h"
@@ -413,7 +414,8 @@ std::string FormatDoublecheck(const RunSummary& summary, const Comparison& compa
 std::string FormatResults(const RunConfig& config, const RunResult& result, const RunSummary& summary,
                           const Comparison& doublecheck, bool colour, const RunNames& names) {
   const std::string verdict = absl::AsciiStrToUpper(ToAbsl(ToString(result.valid)));
-  std::string out = Concat("\n", Painted(PaintOf(result.valid), verdict, colour), "  ", config.workload, "\n");
+  std::string out = Concat(PrintedText(result.printed), "\n", Painted(PaintOf(result.valid), verdict, colour), "  ",
+                           config.workload, "\n");
   if (result.valid == Validity::kValid) out += UnpausedWarning(result.unpaused);
   const bool lacks_pauses = result.paused_threads == false && !HasPauses(config) && !config.script.has_value();
   if (result.valid == Validity::kValid && lacks_pauses) out += kNoPausesNote;

@@ -43,6 +43,7 @@ Json SweepCoverage::ToJson() const {
   }
   json.Set("unmet_assertions", std::move(unmet));
   json.Set("obligations", gyre::ToJson(ObligationsOfSweep()));
+  json.Set("figures", figures_.ToJson());
   labels_.AddTo(&json);
   return json;
 }

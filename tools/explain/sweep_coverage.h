@@ -12,6 +12,7 @@
 
 #include "sim/loop/coverage.h"
 #include "tools/explain/sweep_exercise.h"
+#include "tools/explain/sweep_figures.h"
 #include "tools/explain/sweep_labels.h"
 #include "tools/run/config.h"
 #include "tools/run/obligation.h"
@@ -31,6 +32,8 @@ class SweepCoverage {
   void Expect(const RunConfig& config);
   const SweepExercise& exercise() const { return exercise_; }
   const SweepLabels& labels() const { return labels_; }
+  SweepFigures& figures() { return figures_; }
+  const SweepFigures& figures() const { return figures_; }
   // The content of --exercised.
   Json ToJson() const;
   // Each seed once.
@@ -68,6 +71,7 @@ class SweepCoverage {
   std::optional<std::vector<std::string>> possible_;
   bool has_trials_ = false;
   SweepExercise exercise_;
+  SweepFigures figures_;
   SweepLabels labels_;
   uint64_t seeds_ = 0;
   std::set<uint64_t> last_;  // the kLastSeeds greatest

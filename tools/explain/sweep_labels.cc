@@ -27,7 +27,8 @@ std::string LabelsText(const std::vector<AssertionSeen>& assertions, Validity va
   std::vector<std::string> met;
   std::vector<std::string> unmet;
   for (const AssertionSeen& seen : assertions) {
-    if (IsLabel(seen)) (seen.met ? met : unmet).push_back(EscapeForTerminal(seen.message));
+    const std::string name = EscapeForTerminal(seen.message);
+    if (IsLabel(seen)) (seen.met ? met : unmet).push_back(seen.met ? Concat(name, " (", seen.count, ")") : name);
   }
   const std::string text = Shortened(absl::StrJoin(met, ", "), kLabelColumns);
   return unmet.empty() ? text : Concat(text, text.empty() ? "" : "; ", "not in this run: ", absl::StrJoin(unmet, ", "));
@@ -44,6 +45,7 @@ void SweepLabels::Add(const Coverage& coverage, const Settings& drawn) {
     Label& label = labels_[seen.message];
     label.is_required = label.is_required || MustBeMet(seen);
     label.seeds += seen.met ? 1 : 0;
+    label.count += seen.count;
   }
   for (const OptionSetting& setting : drawn) ++drawn_[setting.name][setting.value];
   for (const auto& [kind, count] : coverage.error_counts) errors_[kind] += count;
@@ -51,7 +53,7 @@ void SweepLabels::Add(const Coverage& coverage, const Settings& drawn) {
 
 std::vector<std::pair<std::string, SweepLabels::Label>> SweepLabels::RarestFirst() const {
   std::vector<std::pair<std::string, Label>> rows(labels_.begin(), labels_.end());
-  std::ranges::stable_sort(rows, {}, [](const auto& row) { return row.second.seeds; });
+  std::ranges::stable_sort(rows, {}, [](const auto& row) { return std::pair(row.second.seeds, row.second.count); });
   return rows;
 }
 
@@ -60,10 +62,10 @@ std::string SweepLabels::Text() const {
   std::vector<std::pair<std::string, Label>> rows = RarestFirst();
   const size_t left_out = rows.size() - std::min(rows.size(), kMaxLabelRows);
   rows.resize(rows.size() - left_out);
-  std::string text = "\nseeds  label\n";
+  std::string text = "\nseeds    count  label\n";
   for (const auto& [name, label] : rows) {
-    absl::StrAppendFormat(&text, "%5s  %s\n", label.seeds == 0 ? "never" : ShareText(label.seeds, seeds_),
-                          EscapeForTerminal(name));
+    absl::StrAppendFormat(&text, "%5s %8d  %s\n", label.seeds == 0 ? "never" : ShareText(label.seeds, seeds_),
+                          label.count, EscapeForTerminal(name));
   }
   return left_out == 0 ? text : Concat(text, "and ", left_out, " more; --exercised FILE has all\n");
 }
@@ -71,7 +73,8 @@ std::string SweepLabels::Text() const {
 void SweepLabels::AddTo(Json* exercised) const {
   Json::Array labels;
   for (const auto& [name, label] : RarestFirst())
-    labels.push_back(Json::ObjectOf({{"name", name}, {"seeds", label.seeds}, {"required", label.is_required}}));
+    labels.push_back(Json::ObjectOf(
+        {{"name", name}, {"seeds", label.seeds}, {"count", label.count}, {"required", label.is_required}}));
   exercised->Set("labels", std::move(labels));
   Json::Object drawn;
   for (const auto& [option, values] : drawn_) drawn.emplace_back(option, Json::Object(values.begin(), values.end()));

@@ -15,7 +15,7 @@
 
 namespace gyre {
 
-// "a leader changes, a vote is refused; not in this run: a log is truncated". Empty without labels, and for
+// "a leader changes (2), a vote is refused (7); not in this run: a log is truncated". Empty without labels, and for
 // an invalid run, whose checks may have stopped early.
 std::string LabelsText(const std::vector<AssertionSeen>& assertions, Validity valid);
 // "checked 1200 events"
@@ -26,7 +26,7 @@ class SweepLabels {
   // Each seed once.
   void Add(const Coverage& coverage, const Settings& drawn);
 
-  // A table with the share of seeds of each label, the rarest first. Empty without labels.
+  // A table with the share of seeds and the count of each label, the rarest first. Empty without labels.
   std::string Text() const;
   // Sets the fields "labels", "drawn" and "errors".
   void AddTo(Json* exercised) const;
@@ -35,6 +35,7 @@ class SweepLabels {
   struct Label {
     bool is_required = false;
     uint64_t seeds = 0;
+    uint64_t count = 0;
   };
 
   std::vector<std::pair<std::string, Label>> RarestFirst() const;

@@ -83,6 +83,7 @@ void SweepReport::Add(const SweepOutcome& outcome) {
   ++by_status_[outcome.status];
   if (outcome.against.has_value()) changes_.Add(SeedOf(outcome), *outcome.against, EndOf(outcome));
   coverage_.Add(outcome.seed, outcome.summary.coverage, outcome.settings);
+  coverage_.figures().Add(SeedOf(outcome), outcome.summary.coverage.figures);
   unpaused_.insert(outcome.summary.unpaused.begin(), outcome.summary.unpaused.end());
   if (const std::optional<bool> paused = outcome.summary.paused_threads) {
     paused_seeds_ = paused_seeds_.value_or(0) + (*paused ? 1 : 0);
@@ -195,7 +196,7 @@ std::string SweepReport::CoverageText() const {
     out += Concat("Warning: ", reply, "\n");
   }
   if (is_brief) return out + coverage_.exercise().ErrorLine();
-  out += coverage_.exercise().Text() + coverage_.labels().Text();
+  out += coverage_.exercise().Text() + coverage_.labels().Text() + coverage_.figures().Text();
   if (!has_passed) return out;
   out += coverage_.exercise().PlanText();
   for (const std::string& warning : coverage_.exercise().Warnings()) out += Concat("\nWarning: ", warning, "\n");

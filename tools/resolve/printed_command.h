@@ -23,6 +23,8 @@ class PrintedCommand {
   std::string Relative(const std::string& path) const;
 
   std::string Text() const;
+  // The part of the text that does not depend on the current directory.
+  const std::string& words() const { return words_; }
 
  private:
   std::string Quoted(const std::string& word) const;

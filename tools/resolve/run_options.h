@@ -151,7 +151,10 @@ RunConfig DefaultsOf(const RunConfig& run);
 
 // The shell line that does a run again, for instance `gyre test -w echo --bin ./echo --seed 7`. It leaves out what has
 // its default when this gyre is called here. With `seeds`, such as "1-100", the line sweeps those instead.
+// A run that is still as its test in gyre.toml made it gets that test's name: `gyre test default --seed s7`.
 std::string ShellCommand(const RunConfig& config, std::string_view seeds = "");
+// Identifies the options and the seed of a run, for FoundBy::command. Empty if its test has no name.
+std::string ChecksumOfCommand(const RunConfig& config);
 // Whether such a line does the run: no decision is forced, no fault was taken out, no variable is missing that nodes
 // have here.
 bool HasShellCommand(const RunConfig& config);

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
+#include "sim/base/digest.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
@@ -124,6 +125,10 @@ Environment AddChangedOptions(const RunConfig& config, PrintedCommand* command) 
       command->Add({"--node-count", Concat(value.AsArray().size())});
       continue;
     }
+    if (given.entries()[i].spec.form == ListForm::kRepeated) {
+      for (const std::string& each : TextsOf(value)) command->Add({Concat("--", name), each});
+      continue;
+    }
     command->Add({Concat("--", name)});
     if (!value.is_bool()) command->Add({absl::StrJoin(TextsOf(value), ",")});
   }
@@ -145,13 +150,8 @@ bool HasShellCommand(const RunConfig& config) {
   return std::all_of(usual.program.env.begin(), usual.program.env.end(), has);
 }
 
-std::string ShellCommand(const RunConfig& config, std::string_view seeds) {
-  const Words seed = seeds.empty() ? Words{"--seed", Concat(config.seed)} : Words{"--seeds", std::string(seeds)};
-  PrintedCommand command(config);
-  if (!config.provenance.run_words.empty())
-    return command.AddGyre("run").Add(seed).Add(config.provenance.run_words).Text();
+static PrintedCommand WithAllOptions(PrintedCommand command, const RunConfig& config, const Words& seed) {
   const RunConfig typed = WithTypedPaths(config, command);
-  command.AddGyre(seeds.empty() ? "test" : "sweep");
   for (const std::string& file : typed.provenance.compose) command.Add({"--compose", file});
   if (!typed.provenance.archives.empty()) command.Add({"--images", absl::StrJoin(typed.provenance.archives, ",")});
   const bool serves = HasNode(typed, &NodeTraits::listens);
@@ -170,7 +170,26 @@ std::string ShellCommand(const RunConfig& config, std::string_view seeds) {
   }
   command.Add(seed);
   if (has_bin && !typed.program.args.empty()) command.Add({"--"}).Add(typed.program.args);
-  return command.Text();
+  return command;
+}
+
+std::string ChecksumOfCommand(const RunConfig& config) {
+  const FoundBy& by = config.found_by;
+  if (by.test.empty() || !config.pack.empty()) return "";
+  const PrintedCommand command = WithAllOptions(PrintedCommand(config, by.directory), config, {Concat(config.seed)});
+  return DigestOf(command.words()).Hex().substr(0, 8);
+}
+
+std::string ShellCommand(const RunConfig& config, std::string_view seeds) {
+  const Words seed = seeds.empty() ? Words{"--seed", Concat(config.seed)} : Words{"--seeds", std::string(seeds)};
+  if (!config.provenance.run_words.empty())
+    return PrintedCommand(config).AddGyre("run").Add(seed).Add(config.provenance.run_words).Text();
+  const FoundBy& by = config.found_by;
+  if (seeds.empty() && !by.command.empty() && by.command == ChecksumOfCommand(config)) {
+    PrintedCommand command(config, by.directory);
+    return command.AddGyre("test").Add({by.test, "--seed", ToString(SeedOf(config))}).Add(by.words).Text();
+  }
+  return WithAllOptions(PrintedCommand(config).AddGyre(seeds.empty() ? "test" : "sweep"), config, seed).Text();
 }
 
 }  // namespace gyre

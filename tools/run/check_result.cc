@@ -17,6 +17,7 @@
 #include "sim/clients/recovery.h"
 #include "sim/faults/fault_names.h"
 #include "tools/run/docker_run.h"
+#include "tools/run/figures.h"
 #include "tools/run/first_problem.h"
 #include "tools/run/properties.h"
 #include "tools/run/run.h"
@@ -148,6 +149,12 @@ Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation, Ve
                          {"exceptions", CheckExceptions(simulation.history)},
                          {"net", CheckNet(history, traffic)},
                          {"workload", std::move(workload)}});
+  if (ChecksLimits(config)) {
+    Verdict limits = CheckLimits(config, FiguresOf(config, simulation, all.details));
+    all.valid = Merge(all.valid, limits.valid);
+    all.details.Set(kLimitsCheck, std::move(limits.details));
+    all.anomalies.insert(all.anomalies.end(), limits.anomalies.begin(), limits.anomalies.end());
+  }
   anomalies.insert(anomalies.end(), all.anomalies.begin(), all.anomalies.end());
   all.anomalies = std::move(anomalies);
   all.doubt = std::move(doubt);

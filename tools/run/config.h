@@ -72,6 +72,7 @@ struct FoundBy {
   std::string prepare = {};             // the command of that option, for a commit that lacks the test
   std::optional<uint64_t> first_seed = {};  // of the search
   bool without_faults = false;              // the first run of a bare `gyre sweep`
+  std::string command = {};  // a checksum of the options that the test gave this seed (tools/resolve/run_options.h)
   // MakeRecord sets these two, before a search changes the run.
   std::optional<uint64_t> seed = {};
   Duration time_limit = {};
@@ -216,6 +217,16 @@ struct RunConfig {
                                      .check = CheckAvailabilityText,
                                      .is_safe = true,
                                      .role = OptionRole::kCheck});
+  std::vector<std::string> at_most = Option(&at_most, {},
+                                            {.name = "at-most",
+                                             .takes = "FIGURE=N",
+                                             .help = "Limit msgs-per-op, median-stable-latency or max-stable-latency "
+                                                     "(repeatable)",
+                                             .page = HelpPage::kWorkloads,
+                                             .form = ListForm::kRepeated,
+                                             .check = CheckFigureLimit,
+                                             .is_safe = true,
+                                             .role = OptionRole::kCheck});
 
   NetworkOptions network;
   std::string loss_scope = Option(&loss_scope, "all",

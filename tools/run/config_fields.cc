@@ -15,6 +15,7 @@ static void ListFields(FoundBy& of, auto visit) {
   visit("test", of.test), visit("words", of.words), visit("directory", of.directory);
   visit("first-seed", of.first_seed), visit("seed", of.seed), visit("time-limit", of.time_limit);
   visit("without-faults", of.without_faults), visit("definition", of.definition), visit("prepare", of.prepare);
+  visit("command", of.command);
 }
 
 namespace {

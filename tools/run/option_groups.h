@@ -25,6 +25,7 @@ Json ShowOption(const OptionSpec& spec, const Environment& value);
 absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, LatencyDistribution* value);
 Json ShowOption(const OptionSpec& spec, LatencyDistribution value);
 absl::Status CheckAvailabilityText(const std::string& text);
+absl::Status CheckFigureLimit(const std::string& text);
 absl::Status CheckSourcePattern(const std::string& text);
 std::vector<std::string> ConsistencyModelChoices();
 std::vector<std::string> DiskFaultChoices();

@@ -8,6 +8,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "checkers/recovery_operations.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
@@ -64,6 +65,8 @@ Json EventInWitness(const RunEvent& event, size_t index) {
     if (!value.is_string() && !value.is_object()) continue;
     value = Shortened(value.is_string() ? value.AsString() : OutlineOf(value), kWitnessFieldColumns);
   }
+  std::erase_if(json.AsObject(),
+                [](const auto& field) { return field.first == "parameters" || field.first == "rows"; });
   json.Set("time_ns", event.time.ns());
   return json;
 }
@@ -196,6 +199,13 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartPropertiesProgram(const Ru
   return started;
 }
 
+std::string PrintedText(std::string_view printed) {
+  std::string text;
+  for (const absl::string_view line : absl::StrSplit(ToAbsl(printed), '\n', absl::SkipEmpty()))
+    text += Concat("    ", EscapeForTerminal(ToStd(line)), "\n");
+  return text.empty() ? "" : Concat("check_events printed:\n", text);
+}
+
 void AddProperties(const Verdict& properties, Verdict* verdict) {
   // A doubt does not explain a run that is invalid anyway.
   if (properties.valid >= verdict->valid)
@@ -241,13 +251,20 @@ absl::StatusOr<Verdict> PropertyRun::CheckEvents(const absl::StatusOr<std::vecto
     shapes->emplace(kRunEventKinds[static_cast<size_t>(event.kind)]);
     if (shapes->size() < kMaxShapes) shapes->insert(event.shape);
   }
+  // The program got the credentials of the requests as they were sent.
+  const auto masked = [&](std::string text) {
+    recorder_->masker().Mask(&text);
+    return text;
+  };
   Verdict worst = VerdictOfProperties(Validity::kValid, events->size());
   for (WorkloadProgram* program : programs_) {
     const absl::StatusOr<EventScope> scope = EventScopeOf(program->description());
     if (!scope.ok()) return EscapedMistake(scope.status());
     if (scope->kinds.none()) continue;
     absl::StatusOr<Verdict> verdict = CheckWithOne(*program, *scope, *recorder_, *events, history);
-    if (!verdict.ok()) return EscapedMistake(verdict.status());
+    if (!verdict.ok())
+      return EscapedMistake(absl::InvalidArgumentError(masked(std::string(verdict.status().message()))));
+    printed_ += masked(program->printed());
     if (verdict->valid > worst.valid) worst = *std::move(verdict);
   }
   if (recorder_->masked_requests() > 0) worst.details.Set("masked_requests", uint64_t{recorder_->masked_requests()});
@@ -273,19 +290,21 @@ absl::StatusOr<Verdict> PropertyRun::CheckStored(const std::string& directory, c
 }
 
 absl::StatusOr<std::vector<AssertionSeen>> PropertyRun::Labels(const History& history) const {
-  std::set<std::pair<std::string_view, std::string>> invoked;
+  std::map<std::pair<std::string_view, std::string>, uint64_t> invoked;
   std::map<std::string, AssertionSeen> labels;
   for (const WorkloadProgram* program : programs_) {
     const CountedLabels& counted = program->labels();
-    const auto count = [&](const std::string& name) { labels[name].met = true; };
-    std::ranges::for_each(counted.by_checks, count);
+    const auto add = [&](const LabelCounts& counts, uint64_t times) {
+      for (const auto& [name, count] : counts) labels[name].count += count * times;
+    };
+    for (const auto& [type, counts] : counted.by_checks) add(counts, 1);
     for (size_t i = 0; i < history.size() && !counted.by_generate.empty(); ++i) {
-      if (history[i].type == OpType::kInvoke) invoked.emplace(history[i].f.text(), history[i].value.Dump());
+      if (history[i].type == OpType::kInvoke) ++invoked[{history[i].f.text(), history[i].value.Dump()}];
     }
-    for (const auto& [op, names] : counted.by_generate) {
+    for (const auto& [op, counts] : counted.by_generate) {
       if (!CheckUserOp(op, program->description(), "generate").ok()) continue;
       const auto [f, value] = InvocationOf(op, program->description());
-      if (invoked.contains({f.text(), value.Dump()})) std::ranges::for_each(names, count);
+      if (const auto found = invoked.find({f.text(), value.Dump()}); found != invoked.end()) add(counts, found->second);
     }
     for (const std::string& name : program->description().required_labels) labels[name].kind = kRequiredLabel;
   }
@@ -296,7 +315,7 @@ absl::StatusOr<std::vector<AssertionSeen>> PropertyRun::Labels(const History& hi
   }
   std::vector<AssertionSeen> seen;
   for (auto& [name, label] : labels) {
-    seen.push_back({label.kind.empty() ? kLabel : label.kind, name, "", label.met});
+    seen.push_back({label.kind.empty() ? kLabel : label.kind, name, "", label.count > 0, label.count});
     if (recorder_.has_value()) recorder_->masker().Mask(&seen.back().message);
   }
   return seen;
@@ -308,8 +327,10 @@ absl::Status PropertyRun::Check(RunResult* result) {
     absl::StatusOr<Verdict> verdict = VerdictOfEarlyEnd();
     if (simulation.reason == EndReason::kCompleted && !simulation.skips_final)
       verdict = CheckEvents(recorder_->Finish(simulation.history), simulation.history, &result->event_shapes);
-    if (!verdict.ok()) return verdict.status();
-    result->properties = *std::move(verdict);
+    result->mistake = verdict.status();
+    result->properties =
+        std::move(verdict).value_or(VerdictOfProperties(Validity::kUnknown, 0, "check_events has a mistake"));
+    result->printed = printed_;
   }
   const absl::StatusOr<std::vector<AssertionSeen>> labels = Labels(simulation.history);
   if (!labels.ok() || labels->empty()) return labels.status();

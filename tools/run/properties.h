@@ -31,6 +31,9 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartPropertiesProgram(const Ru
 // nearer to the cause than what clients saw.
 void AddProperties(const Verdict& properties, Verdict* verdict);
 
+// The output of check_events under a heading, escaped for a terminal. Empty if there is none.
+std::string PrintedText(std::string_view printed);
+
 // The part of the user's programs in one run that does not depend on their role.
 class PropertyRun {
  public:
@@ -39,8 +42,9 @@ class PropertyRun {
 
   // The hooks then refer to this object. `nodes` may grow during the run. `recorded` is the journal's listener so far.
   void Watch(const NodeList* nodes, std::function<void(const JournalRecord&)> recorded, SimulationHooks* hooks);
-  // Sets the verdict of the properties, and adds the labels to the coverage. An error is a mistake in a program.
-  // REQUIRES: the workload's other checks have run.
+  // Sets the verdict of the properties, and adds the labels to the coverage. An error is a mistake in a label. A
+  // mistake in check_events leaves the properties unchecked, and sets `mistake`. REQUIRES: the workload's other checks
+  // have run.
   absl::Status Check(RunResult* result);
   // Adds the files of the properties program, which no node reads.
   std::vector<std::pair<std::string, std::string>> WithFiles(
@@ -48,6 +52,8 @@ class PropertyRun {
 
   // Replaces Watch and Check for a stored run. REQUIRES: checks_events().
   absl::StatusOr<Verdict> CheckStored(const std::string& directory, const History& history);
+  // The output of check_events, with its secrets masked.
+  const std::string& printed() const { return printed_; }
   bool checks_events() const { return recorder_.has_value(); }
   // The labels so far, and the required ones, sorted.
   absl::StatusOr<std::vector<AssertionSeen>> Labels(const History& history) const;
@@ -60,6 +66,7 @@ class PropertyRun {
   WorkloadProgram* const properties_;
   std::vector<WorkloadProgram*> programs_;
   std::optional<EventRecorder> recorder_;
+  std::string printed_;
 };
 
 }  // namespace gyre

@@ -331,6 +331,10 @@ absl::Status AddVerdict(const RunConfig& config, ProgramRun* program, PropertyRu
     status.Update(verdict.status());
     return status;
   }
+  if (absl::Status& mistake = result->mistake; !mistake.ok()) {
+    if (absl::Status status = CheckMachine(result->simulation); !status.ok()) return status;
+    mistake = absl::Status(mistake.code(), Concat(mistake.message(), "\nThe seed was ", ToString(SeedOf(config)), "."));
+  }
   CheckResult(config, *std::move(verdict), result);
   result->command_output = tests.output;
   result->failed_tests = FailedTestsOf(tests.results, config.program, TestDirectoryOf(config));
@@ -414,6 +418,8 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   if (docker != nullptr) docker->Report(&result);
   Report(host, config, &result);
   if (absl::Status status = AddVerdict(config, program, &properties, tests, &result); !status.ok()) return status;
+  result.mistake = mask.Masked(result.mistake);
+  if (!result.mistake.ok() && !surroundings.allows_mistake) return result.mistake;
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   script.Report(program, &result);

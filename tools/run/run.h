@@ -35,6 +35,7 @@ struct RunSurroundings {
   int hidden_failure = 0;          // a control for a sanitizer's report, as in HostConfig
   bool lists_tests = false;        // as in HostConfig. It changes the run, so the run must not be stored.
   bool needs_manifest = true;      // it hashes every file that the nodes read
+  bool allows_mistake = false;     // in check_events, which is otherwise an error (RunResult::mistake)
   bool records_script = false;     // REQUIRES: no `workload_program`
   DelayTape* tape = nullptr;       // borrowed; the run records into it
   bool keep_files = false;

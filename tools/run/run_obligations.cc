@@ -8,6 +8,7 @@
 #include "sim/base/concat.h"
 #include "sim/clients/recovery.h"
 #include "tools/base/plural.h"
+#include "tools/run/figures.h"
 #include "tools/run/properties.h"
 
 namespace gyre {
@@ -68,6 +69,7 @@ void AddFinding(const RunFinding& finding, Obligations* list) {
 std::string_view ObligationOf(const Anomaly& anomaly) {
   if (anomaly.kind == "no-success") return "operations";
   if (anomaly.kind == "availability") return "availability";
+  if (anomaly.kind == kLimitExceeded) return kLimitsCheck;
   return anomaly.kind == kEventsNotChecked || anomaly.witness.Find("shapes") != nullptr ? "properties" : "history";
 }
 
@@ -96,6 +98,8 @@ Obligations ObligationsOf(const RunConfig& config, const RunResult& result, int6
     list.push_back(OfChecker("availability", details,
                              Concat("The share of successes was ", details.Field("ok-fraction").Dump(), ".")));
   }
+  if (const Json* details = results.Find(kLimitsCheck))
+    list.push_back({kLimitsCheck, StateOfChecker(*details), details->StringField("evidence")});
   AddLiveness(config, result, &list);
   if (const Json* details = results.Find("properties")) {
     const auto events = static_cast<uint64_t>(details->IntField("events"));

@@ -54,6 +54,8 @@ struct RunResult {
   Json extra_members;            // counts of the fields of responses that the protocol does not name, or null
   std::vector<Anomaly> anomalies;
   std::optional<Verdict> properties;   // of check_events; nullopt: it did not run
+  std::string printed;                 // by check_events; masked, but not escaped
+  absl::Status mistake;                // in check_events; only with RunSurroundings::allows_mistake
   std::set<std::string> event_shapes;  // of the events that it got (tools/run/run_events.h)
   // "exact", or "leaky" with `leak` naming the first leaking event.
   std::string grade = "exact";

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "checkers/recovery_operations.h"
+#include "tools/run/figures.h"
 #include "tools/run/run_coverage.h"
 
 namespace gyre {
@@ -101,6 +102,7 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.messages = result.simulation.net.all.messages;
   summary.packets = result.simulation.packets;
   summary.coverage = CoverageOf(config, result.simulation);
+  summary.coverage.figures = FiguresOf(config, result.simulation, result.results);
   summary.text = result.text;
   summary.failed_tests = result.failed_tests;
   summary.docker = result.docker;

@@ -9,6 +9,7 @@
 
 #include "sim/clients/recovery.h"
 #include "sim/net/hang_ups.h"
+#include "tools/run/figures.h"
 #include "tools/run/start_crash.h"
 #include "tools/run/thread_schedule.h"
 #include "tools/search/changes.h"
@@ -142,6 +143,9 @@ RunConfig Shrinker::Result() const {
 }
 
 void Shrinker::Shrink() {
+  // A figure belongs to the whole run. With fewer operations, a correct node can exceed its limit too.
+  is_finished_ = failure_.failure.anomaly == kLimitExceeded;
+  if (is_finished_) return;
   const auto once = [&](const std::vector<Pass>& passes) {
     for (const Pass& pass : passes) RunPass(pass);
   };

@@ -22,6 +22,7 @@
 #include "tools/explain/story/evidence.h"
 #include "tools/explain/suite_report.h"
 #include "tools/resolve/run_options.h"
+#include "tools/run/properties.h"
 #include "tools/run/run.h"
 #include "tools/search/aim.h"
 #include "tools/search/command_seeds.h"
@@ -157,6 +158,7 @@ class CommandRuns {
     };
     absl::StatusOr<StoredRun> run = RunAndStore(config, {options_.place.store, true}, options);
     output.Finish();
+    if (run.ok()) console_.Print(PrintedText(run->result.printed));
     if (run.ok() && !run->files.ok()) console_.Complain(run->files);
     return run;
   }

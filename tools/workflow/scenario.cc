@@ -12,6 +12,7 @@
 #include "tools/base/plural.h"
 #include "tools/base/progress.h"
 #include "tools/run/cores.h"
+#include "tools/run/figures.h"
 #include "tools/run/run_script.h"
 #include "tools/search/changes.h"
 #include "tools/variants/calibration.h"
@@ -83,7 +84,7 @@ absl::StatusOr<Scenario> MakeScenario(const RunConfig& config, const RunSummary&
   progress.Show("Recording the operations");
   absl::StatusOr<RecordedScenario> best = RecordScenario(config, GateOf(saved));
   if (!best.ok()) return best.status();
-  const RunConfig scripted = best->scripted;
+  const RunConfig scripted = recorded.failure.anomaly == kLimitExceeded ? config : best->scripted;  // as in FiguresOf
   const bool is_complete = std::ranges::count(config.overrides, kOperationKind, &Decision::kind) == 0;
   if (scripted.script.has_value() && !(config.script.has_value() && is_complete)) {
     best = RecordScenario(scripted, GateOf(saved));

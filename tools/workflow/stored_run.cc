@@ -16,6 +16,8 @@
 #include "tools/base/console.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/told_run.h"
+#include "tools/resolve/printed_command.h"
+#include "tools/resolve/provenance.h"
 #include "tools/run/cores.h"
 #include "tools/run/run_files.h"
 #include "tools/run/workload_program.h"
@@ -129,7 +131,8 @@ absl::StatusOr<StoredRun> RunAndWriteOnce(const RunConfig& config, const StoredR
   run.files = run.result.files;
   run.masker = MaskerOf(config.secrets);
   const bool interrupted = run.result.simulation.reason == EndReason::kInterrupted;
-  const bool is_skipped = options.skips_doublecheck && options.skips_doublecheck(run.result);
+  const bool is_skipped =
+      !run.result.mistake.ok() || (options.skips_doublecheck && options.skips_doublecheck(run.result));
   if (options.doublecheck && !interrupted && !is_skipped) {
     absl::StatusOr<Comparison> comparison = DoubleCheck(config, options, run, start);
     if (!comparison.ok()) return comparison.status();
@@ -183,14 +186,28 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
   }
 }
 
+absl::Status StoreMistake(const absl::Status& mistake, const RunConfig& config, StoreEntry* entry) {
+  const absl::StatusOr<std::string> path = entry->Commit(config.seed);
+  if (!path.ok()) return mistake;
+  PrintedCommand command(config, RealPathOf("."));
+  command.AddGyre("check").Add({*path});
+  if (HasNode(config, &NodeTraits::defines_operations)) command.Add({"-w", WorkloadArgumentOf(config)});
+  if (config.properties.has_value()) command.Add({"--properties", PropertiesArgumentOf(config)});
+  return absl::Status(mistake.code(), Concat(mistake.message(), " To try a change on its stored run:\n    ",
+                                             EscapeForTerminal(command.Text())));
+}
+
 absl::StatusOr<StoredRun> RunAndStore(const RunConfig& config, const StoreRequest& request, StoredRunOptions options) {
   absl::StatusOr<StoreEntry> entry = StoreEntry::Create(request.store, config.workload);
   absl::StatusOr<StoreEntry> second;
   if (entry.ok()) options.surroundings.directory = entry->path();
   if (entry.ok() && options.doublecheck) second = StoreEntry::Create(request.store, config.workload);
   if (second.ok()) options.second_directory = second->path();
+  options.surroundings.allows_mistake = entry.ok();
   absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
   if (!run.ok()) return run;
+  if (!run->result.mistake.ok())
+    return run->files.ok() ? StoreMistake(run->result.mistake, config, &*entry) : run->result.mistake;
   if (!entry.ok()) {
     run->files = entry.status();
   } else if (!run->files.ok()) {

@@ -10,6 +10,7 @@
 #include "tools/run/run.h"
 #include "tools/secrets/value_masker.h"
 #include "tools/store/run_record.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 
@@ -38,6 +39,9 @@ struct StoredRun {
 
 // Errors are Run's.
 absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOptions& options);
+
+// Commits a written run whose check_events has a mistake. Returns the mistake, with the command that checks the run.
+absl::Status StoreMistake(const absl::Status& mistake, const RunConfig& config, StoreEntry* entry);
 
 struct StoreRequest {
   std::string store;

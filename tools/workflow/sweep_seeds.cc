@@ -247,10 +247,13 @@ class Sweep {
     options.doublecheck = MayRunTwice(options_, seed);
     options.skips_doublecheck = [&](const RunResult& first) { return !RunsTwice(options_, seed, CostOf(first)); };
     options.write_valid = false;
+    options.surroundings.allows_mistake = true;
     LineReport lines = lines_;
     options.surroundings.line_report = &lines;
     absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();
+    if (const absl::Status& mistake = run->result.mistake; !mistake.ok())
+      return Json::ObjectOf({{"failure", std::string(mistake.message())}, {"is_written", run->files.ok()}}).Dump();
     const absl::StatusOr<Json> against = RunOld(run->record, core);
     if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
     const bool has_passed = run->result.valid == Validity::kValid;
@@ -354,7 +357,11 @@ class Sweep {
   absl::Status ReadLine(const std::string& line, SweepOutcome* outcome, Place& place) {
     const absl::StatusOr<Json> json = ParseJson(line);
     if (!json.ok()) return absl::InternalError("a simulation sent a line that is not JSON");
-    if (const Json* failure = json->Find("failure")) return absl::FailedPreconditionError(failure->AsString());
+    if (const Json* failure = json->Find("failure")) {
+      const absl::Status error = absl::FailedPreconditionError(failure->AsString());
+      const bool has_run = place.first.has_value() && json->Field("is_written") == Json(true);
+      return has_run ? StoreMistake(error, RunOf(outcome->seed), &*place.first) : error;
+    }
     absl::StatusOr<RunSummary> summary = SummaryFromJson(*json->Find("result"));
     if (!summary.ok()) return summary.status();
     outcome->summary = *std::move(summary);
@@ -522,6 +529,10 @@ class Sweep {
       status = Worst(status, Refuse(written));
     }
     PointToFirstFailure();
+    if (const std::optional<Seed> worst = report_.coverage().figures().WorstSeed(); worst && report_.failures() == 0) {
+      console_.Print(Concat("\nPlot a seed: ", EscapeForTerminal(ShellCommand(RunOf(worst->number))), " && ",
+                            ProgramName(), " plot\n"));
+    }
     // The hint of an unknown seed suspects the setup, which a valid seed has shown to work.
     console_.Print(hint_.empty() && !has_valid_seed_ ? hint_of_undone_ : hint_);
     if (!done_.empty() && options_.engine == "local") {

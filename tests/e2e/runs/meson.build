@@ -10,7 +10,7 @@ foreach name : [
   'command', 'commits', 'container_networks', 'containers', 'costs', 'debugger', 'deployments', 'documented_fields', 'endings', 'episodes', 'evidence',
   'explain', 'faults', 'hang_up', 'surge', 'ignore', 'kept_seeds', 'libraries', 'limits', 'liveness', 'mistakes', 'mounts', 'real_machine', 'mutations', 'named_nodes',
   'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_shrinking', 'own_tests', 'own_timeouts', 'own_workloads',
-  'judge', 'locks', 'machine', 'phases', 'power', 'probes', 'project', 'proof', 'properties', 'python_cache', 'races', 'report_runs', 'runner_start', 'several_bugs',
+  'figures', 'judge', 'locks', 'machine', 'phases', 'power', 'probes', 'project', 'proof', 'properties', 'python_cache', 'races', 'report_runs', 'runner_start', 'several_bugs',
   'bounds', 'sanitizers', 'start_commands', 'starts', 'suites',
   'plan', 'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'serial', 'server_errors', 'services', 'examples', 'sharing', 'shrink', 'slurm',
   'snapshots', 'sockets', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes',

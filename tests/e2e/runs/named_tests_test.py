@@ -65,6 +65,15 @@ class NamedTests(runs.RunsTestCase):
         self.assertEqual([config[key] for key in ("nodes", "nemesis", "args")], [["n0"], "clock", ["c"]])
         self.assertLessEqual({"A=2", "B=x,y"}, set(config["env"]))
 
+    def test_a_printed_command_has_the_name_and_repeats_the_run(self) -> None:
+        first = self.gyre("test", "failures", "--rate", 20, "--seed", "s3", status=0)
+        words = re.search(r"Run it again: \S*gyre (.*)", first.out + first.err)[1]
+        self.assertEqual(words, "test failures --seed s3 --rate 20")
+        self.assertEqual(self.gyre(*words.split(), status=0).digest(), first.digest())
+        os.rename(self.path("echo"), self.path("other"))
+        other = self.gyre("replay", "--bin", "other/echo.py", status=0)
+        self.assertNotIn("test failures", other.out + other.err)
+
     def test_example_of_the_help(self) -> None:
         self.write("gyre.toml", "\n".join(re.findall(r"^  .*", self.gyre("help", "gyre.toml", status=0).out, re.M)).replace("default", "calm"))
         self.assertIn("--nemesis kill,partition --seeds 1-100 -- --level 3\n", self.gyre("sweep").out)

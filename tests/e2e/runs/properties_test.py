@@ -214,10 +214,11 @@ class Properties(runs.RunsTestCase):
         done = self.gyre("sweep", *TICKETS[2:], "-w", workload, "--seeds", "1-2", "--jobs", 1, "--vary", "latency=1..2",
                          "--exercised", "out.json", "--junit", "out.xml", status=2)
         self.assertRegex(self.read("out.xml"), r'name="label absent"[^>]*>\s*<failure')
-        self.assertIn("never  absent\n 100%  always\n 100%  generated\n", done.out)
+        self.assertIn("never        0  absent\n 100%        2  always\n", done.out)
         Message("no-seed-had-label", label="absent").assert_in(done.out)
         exercised = json.loads(self.read("out.json"))
-        self.assertEqual(exercised["labels"][0], {"name": "absent", "seeds": 0, "required": True})
+        self.assertEqual(exercised["labels"][0], {"name": "absent", "seeds": 0, "count": 0, "required": True})
+        self.assertGreater(exercised["labels"][2]["count"], 20)
         self.assertEqual(exercised["unmet_assertions"], ['required label "absent"'])
         self.assertEqual(sum(exercised["drawn"]["latency"].values()), 2)
         self.assertEqual({each["node"] for each in exercised["errors"]}, {"n0"})
@@ -261,6 +262,28 @@ class Properties(runs.RunsTestCase):
         self.assertIn("only -w runs", refused(self.check("pass", fields="def check(self, history): pass")))
         self.assertIn("--properties", self.gyre("test", *TICKETS[2:], "-w", self.check("pass"), status=254).err)
 
+    def test_a_mistake_names_its_stored_run_where_the_check_can_print(self):
+        for command in ("test", "--seed", 3), ("sweep", "--seeds", "3-4", "--fixed"):
+            error = self.gyre(*command, *TICKETS, "--properties", self.check('events[0]["term"]'), status=254).err
+            self.assertIn("The seed was 3.", error)
+            self.check('print("starts:", len(events))', "[gyre.label(each[\"node\"]) for each in events] and None", fields='event_kinds = ["start"]')
+            again = " ".join(self.gyre(*error.splitlines()[-1].split()[1:], status=0).out.split())
+            self.assertIn("starts: 3", again)
+            self.assertIn("n0 (2), n1 (1)", again)
+        self.assertIn("starts: 3", self.gyre("test", *TICKETS, "--seed", 3, "--properties", "./own.py", status=0).out)
+        self.assertIn("starts: 1", self.gyre("run", "--seed", 1, "--properties", "./own.py", "--", "true", status=0).out)
+
+    def test_the_limit_of_a_check_leaves_out_the_wait_for_a_cpu(self):
+        options = ("test", *TICKETS, "--seed", 1, "--step-wall-limit", 1, "--properties")
+        self.assertIn("--step-wall-limit", self.gyre(*options, self.check("__import__('time').sleep(100)"), status=254).err)
+        cpu = min(os.sched_getaffinity(0))
+        rival = subprocess.Popen(["taskset", "-c", str(cpu), "sh", "-c", "while :; do :; done"])
+        self.addCleanup(rival.wait)
+        self.addCleanup(rival.kill)
+        starved = self.check("import os, time", f"os.sched_setaffinity(0, [{cpu}])", "os.nice(10)", "end = time.monotonic() + 2",
+                             "while time.monotonic() < end: pass")
+        self.gyre(*options, starved, status=0)
+
     def test_a_check_fails_with_its_threads(self):
         for body, status, text in ("assert False, 'in a thread'", 1, "in a thread (own.py:"), ("events[0]['term']", 254, "KeyError"):
             check = self.check("import threading", f"def work(): {body}", "thread = threading.Thread(target=work)",
@@ -288,7 +311,7 @@ class Properties(runs.RunsTestCase):
 
     def test_a_command_has_properties_and_labels(self):
         check = self.check('assert events[-1]["text"] == "fine", "not fine"', fields='event_kinds, required_labels = ["log"], ["absent"]')
-        self.assertIn("never  absent", self.gyre("run", "--seed", 1, "--properties", check, "--", "echo", "fine", status=0).out)
+        self.assertIn("never        0  absent", self.gyre("run", "--seed", 1, "--properties", check, "--", "echo", "fine", status=0).out)
         self.assertIn("not fine (own.py:", self.gyre("run", "--seed", 1, "--properties", check, "--", "echo", "bad", status=1).out)
 
     def test_a_stored_run_with_properties_is_not_valid_without_them(self):

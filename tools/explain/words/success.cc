@@ -1,4 +1,4 @@
-// Operations that never succeeded, or too rarely.
+// Operations that never succeeded, too rarely, or at too high a cost.
 #include "tools/explain/words/anomaly.h"
 
 namespace gyre {
@@ -10,6 +10,7 @@ constexpr AnomalyRow kSuccessAnomalies[] = {
      "{at-least}"},
     {"hardly-any-success", "Almost no operations succeeded: {alike} of {count} failed: {text failed}"},
     {"hardly-any-success", "Almost no operations succeeded: {alike} of {count} had an unknown outcome: {text open}"},
+    {"limit-exceeded", "[{text figure} was {text measured}], but the test allows at most {text at-most}"},
     {"no-success",
      "[no {text f} operation succeeded] (attempts: {count}). That is too few attempts to show a bug. Run more "
      "operations (--time-limit, --rate).",

@@ -25,11 +25,13 @@ absl::StatusOr<ResolvedTest> ResolvedTest::Of(const TestSpec& spec) {
   test.notes_ = std::move(line->notes);
   test.variation_ = options.variation;
   test.ranges_ = *ParseRanges(options.variation.vary);
+  test.config_ = options.run.config;
   test.SetConfig(std::move(options.run.config));
   return test;
 }
 
 void ResolvedTest::SetConfig(RunConfig config) {
+  is_as_defined_ = is_as_defined_ && ChecksumOfCommand(config) == ChecksumOfCommand(config_);
   config_ = std::move(config);
   if (!variation_.fixed) choices_ = UsualChoices(config_, given_, ranges_);
 }
@@ -86,6 +88,7 @@ RunConfig ResolvedTest::At(Seed seed) const {
   if (is_varied && !choices_.empty() && config->time_limit > kLongestShortRun) config->fails_fast = true;
   if (is_varied && variation_.swarm) TurnOffSome(SeedsOf(seed.number), &*config);
   ScheduleFaults(&*config);
+  if (is_as_defined_) config->found_by.command = ChecksumOfCommand(*config);
   return *std::move(config);
 }
 

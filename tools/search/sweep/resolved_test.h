@@ -45,6 +45,7 @@ class ResolvedTest {
   std::vector<std::string> given_;
   std::vector<std::string> notes_;
   RunConfig config_;
+  bool is_as_defined_ = true;  // SetConfig has changed no option
   VariationOptions variation_;
   std::vector<OptionRange> ranges_;
   std::vector<OptionChoice> choices_;

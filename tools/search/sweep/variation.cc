@@ -195,7 +195,8 @@ Settings DrawFromRanges(const std::vector<OptionRange>& ranges, DrawSeeds seeds)
 std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vector<std::string>& given,
                                        const std::vector<OptionRange>& ranges) {
   std::vector<OptionChoice> choices;
-  if (config.parity == "maelstrom") return choices;
+  // A limit on a figure is stated for one load and one network.
+  if (config.parity == "maelstrom" || !config.at_most.empty()) return choices;
   const std::vector<std::string>& faults = config.nemesis.faults;
   for (const UsualChoice& usual : config.has_trials ? absl::MakeConstSpan(kOfTrials) : absl::MakeConstSpan(kUsual)) {
     const std::string fault = usual.fault;

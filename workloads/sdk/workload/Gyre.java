@@ -22,7 +22,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -210,10 +209,10 @@ public final class Gyre {
         }
     }
 
-    /** For generate and checks: notes that this case occurred. A sweep shows the share of seeds that had each label. */
+    /** For generate and checks: counts this case. A sweep shows the count of each label, and its share of seeds. */
     public static void label(String name) {
         if (System.getenv("GYRE_WORKLOAD_FD") == null) exitWith(new Error("Gyre.label works only in generate and in checks"));
-        LABELS.add(name);
+        LABELS.merge(name, 1L, Long::sum);
     }
 
     /** Serves gyre's requests, and does not return. Call it from main: {@code Gyre.run(Seats::new)}. */
@@ -256,7 +255,7 @@ public final class Gyre {
 
     private static BufferedReader input;
     private static OutputStream output;
-    private static final Set<String> LABELS = ConcurrentHashMap.newKeySet(); // since the last response
+    private static final Map<String, Long> LABELS = new ConcurrentHashMap<>(); // counts since the last response
     private static final BlockingQueue<Throwable> THREAD_ERRORS = new LinkedBlockingQueue<>(); // since the last check
 
     /** Java has no public way to use an inherited file descriptor, and Linux cannot reopen a socket through /proc. */
@@ -442,7 +441,8 @@ public final class Gyre {
                 case "check_events" -> object("violation", violationInEvents(workload, (List<Op>) request.get("events")));
                 default -> throw new IllegalStateException("gyre is newer than this library. Update the library.");
             };
-            send(LABELS.isEmpty() ? response : response.with("labels", List.copyOf(LABELS)));
+            send(LABELS.isEmpty() ? response
+                                  : response.with("labels", List.copyOf(LABELS.keySet())).with("counts", LABELS));
             LABELS.clear();
         }
     }

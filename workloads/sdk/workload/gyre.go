@@ -21,6 +21,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	syncatomic "sync/atomic"
 	"syscall"
 	"time"
 	"unicode/utf8"
@@ -183,16 +184,17 @@ func (d Draw) Text(longest int) string {
 // Earlier returns an earlier successful operation with that "f", including its "result", or nil.
 func (Draw) Earlier(f string) Op { return ask[Op](Op{"earlier": f}) }
 
-// CountLabel is for Generate and checks: it notes that this case occurred. A sweep shows the share of seeds that had
-// each label.
+// CountLabel is for Generate and checks: it counts this case. A sweep shows the count of each label, and its
+// share of seeds.
 func CountLabel(name string) {
 	if os.Getenv("GYRE_WORKLOAD_FD") == "" {
 		panic("CountLabel works only in Generate and in checks")
 	}
-	labelsForGyre.Store(name, true)
+	count, _ := labelsForGyre.LoadOrStore(name, new(int64))
+	syncatomic.AddInt64(count.(*int64), 1)
 }
 
-var labelsForGyre sync.Map // since the last response
+var labelsForGyre sync.Map // counts since the last response
 
 // Choose is for Step, if the system is free to pick any of the options. gyre tries all of them.
 func Choose[T any](options ...T) T { return options[ask[int](Op{"draw": len(options)})] }
@@ -498,10 +500,11 @@ func (w Workload[S]) responseTo(request modelRequest[S]) Op {
 // The workload outside the simulation.
 func (w Workload[S]) serveModel() {
 	for {
-		response, labels := w.responseTo(receive[modelRequest[S]]()), []any{}
-		labelsForGyre.Range(func(name, _ any) bool {
+		response, labels, counts := w.responseTo(receive[modelRequest[S]]()), []any{}, map[string]int64{}
+		labelsForGyre.Range(func(name, count any) bool {
 			labels = append(labels, name)
-			response["labels"] = labels
+			counts[name.(string)] = *count.(*int64)
+			response["labels"], response["counts"] = labels, counts
 			labelsForGyre.Delete(name)
 			return true
 		})

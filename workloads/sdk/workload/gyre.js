@@ -36,7 +36,7 @@ class Violation extends Error {
 
 const descriptor = Number(process.env.GYRE_WORKLOAD_FD);
 const chunk = Buffer.alloc(1 << 16);
-const labels = new Set(); // since the last response
+const labels = new Map();  // counts since the last response
 const TEXT_PARTS = ['a', 'b', 'Z', '0', '-1', ' ', "'", '"', '\\', '%', '/', '..', '<b>', '&', ';', '\n', '\0', 'null',
   '\xe9', '\xdf', '\u65e5\u672c', '\u{1f600}', 'e\u0301', '\u202e', ',', ':', '=', '|', '{', '}', '\t', '\r'];
 
@@ -161,10 +161,10 @@ function exitWith(error) {
   process.exit(1);
 }
 
-// For generate and checks: notes that this case occurred. A sweep shows the share of seeds that had each label.
+// For generate and checks: counts this case. A sweep shows the count of each label, and its share of seeds.
 function label(name) {
   if (!descriptor) exitWith(new TypeError('gyre.label works only in generate and in checks'));
-  labels.add(name);
+  labels.set(name, (labels.get(name) ?? 0) + 1);
 }
 
 function returnsNothing(value) {
@@ -242,7 +242,8 @@ function serveModel(workload) {
   };
   for (;;) {
     const request = receive();
-    send({ ...handlers[request.type](request), labels: labels.size > 0 ? [...labels] : undefined });
+    const response = handlers[request.type](request);
+    send(labels.size > 0 ? {...response, labels: [...labels.keys()], counts: Object.fromEntries(labels)} : response);
     labels.clear();
   }
 }

@@ -46,7 +46,7 @@ _FIELDS = ("timed", "final", "checker", "checker_options", "nodes", "keep_client
 _NAMES = (*_METHODS, *_FIELDS, "close_client", "connect", "definite", "initial", "setup")
 _TEXT_PARTS = ("a", "b", "Z", "0", "-1", " ", "'", '"', "\\", "%", "/", "..", "<b>", "&", ";", "\n", "\0", "null",
                "\xe9", "\xdf", "\u65e5\u672c", "\U0001f600", "e\u0301", "\u202e", ",", ":", "=", "|", "{", "}", "\t", "\r")
-_labels: set[str] = set()  # since the last response
+_labels: dict[str, int] = {}  # counts since the last response
 
 
 class Fail(Exception):
@@ -154,10 +154,10 @@ class Workload:
 
 
 def label(name: str) -> None:
-    """For `generate` and checks: notes that this case occurred. A sweep shows the share of seeds that had each label."""
+    """For `generate` and checks: counts this case. A sweep shows the count of each label, and its share of seeds."""
     if "GYRE_WORKLOAD_FD" not in os.environ:
         _exit_with(TypeError("gyre.label works only in generate and in checks"))
-    _labels.add(name)
+    _labels[name] = _labels.get(name, 0) + 1
 
 
 def main(workload: Callable[[], Any]) -> None:
@@ -317,7 +317,8 @@ class _Model:
             request = json.loads(line)
             try:
                 response = getattr(self, request["type"])(request)
-                self.send({**response, "labels": list(_labels)} if _labels else response, f"The value from {request['type']}")
+                labels = {"labels": list(_labels), "counts": _labels} if _labels else {}
+                self.send({**response, **labels}, f"The value from {request['type']}")
                 _labels.clear()
             except Exception as error:
                 _exit_with(error)

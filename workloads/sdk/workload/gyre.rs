@@ -122,12 +122,13 @@ impl Draw {
     }
 }
 
-/// For `generate` and checks: notes that this case occurred. A sweep shows the share of seeds that had each label.
+/// For `generate` and checks: counts this case. A sweep shows the count of each label, and its share of seeds.
 pub fn label(name: &str) {
     assert!(SOCKET.lock().unwrap().is_some(), "gyre::label works only in generate and in checks");
     let mut labels = LABELS.lock().unwrap();
-    if !labels.iter().any(|known| known == name) {
-        labels.push(name.to_string());
+    match labels.iter_mut().find(|(known, _)| known == name) {
+        Some((_, count)) => *count += 1,
+        None => labels.push((name.to_string(), 1)),
     }
 }
 
@@ -327,7 +328,8 @@ impl Workload {
             };
             let labels = std::mem::take(&mut *LABELS.lock().unwrap());
             if !labels.is_empty() {
-                response["labels"] = labels.into();
+                response["labels"] = labels.iter().map(|(name, _)| name.as_str()).collect();
+                response["counts"] = Json::Object(labels.into_iter().map(|(name, count)| (name, count.into())).collect());
             }
             send(response);
         }
@@ -423,7 +425,7 @@ fn run_gyre(words: &[&str], options: &[&str]) {
 /// None inside the simulation, where messages use stdin and stdout.
 static SOCKET: Mutex<Option<BufReader<UnixStream>>> = Mutex::new(None);
 /// Since the last response.
-static LABELS: Mutex<Vec<String>> = Mutex::new(Vec::new());
+static LABELS: Mutex<Vec<(String, u64)>> = Mutex::new(Vec::new());
 
 fn receive() -> Json {
     let mut line = String::new();

@@ -1,0 +1,1 @@
+../03-broadcast/flood.py

@@ -1,0 +1,1 @@
+../04-latency/hub.py

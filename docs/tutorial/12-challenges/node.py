@@ -1,0 +1,1 @@
+../../../workloads/sdk/python/node.py

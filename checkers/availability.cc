@@ -60,8 +60,9 @@ Verdict CheckAvailability(const History& history, const AvailabilityGoal& goal, 
     if (op.process == kNemesis || op.recovery) continue;
     if (op.type == OpType::kInvoke) ++invokes;
     if (op.type == OpType::kOk) ++oks;
-    // A service that has no cas is there all the same.
-    if (parity == Parity::kOurs && op.f == Atom("cas") && IsUnsupported(op)) --invokes;
+    // A service that has no cas is there all the same. Kafka's clients crash on purpose, without any request.
+    const bool is_planned = op.f == Atom("crash") && op.type == OpType::kInfo && op.error.is_null();
+    if (parity == Parity::kOurs && (is_planned || (op.f == Atom("cas") && IsUnsupported(op)))) --invokes;
   }
   const double fraction = invokes == 0 ? 1.0 : SinglePrecision(oks, invokes);
   Verdict verdict;

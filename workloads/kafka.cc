@@ -208,7 +208,7 @@ const Protocol& KafkaProtocol() {
          {{"offsets", FieldType::kOffsets, Presence::kRequired,
            "for each log, the offset of the last message that the client has processed"}}},
         {"commit_offsets_ok", {}},
-        "records the client's progress. A committed offset never moves backwards."},
+        "records the client's progress. A committed offset should never move backwards, but gyre does not check that."},
        {{"list_committed_offsets", {{"keys", FieldType::kStrings, Presence::kRequired, "the logs"}}},
         {"list_committed_offsets_ok",
          {{"offsets", FieldType::kOffsets, Presence::kRequired,

@@ -126,11 +126,7 @@ void Episodes::ContinueTour(const SystemView& view) {
     return Open(std::move(fault));
   }
   if (!is_over && (entry.is_long || view.now < until_)) return;
-  if (crashes_left_ == kMaxCrashesOfTour && !entry.is_long) {
-    tried_.erase(entry.name);  // the node changes no file
-  } else {
-    tried_[entry.name] = is_complete || !entry.is_long;
-  }
+  tried_[entry.name] = is_complete || !entry.is_long;  // also if the node changes no file
   step_.reset();
   paced_from_ = earliest_;
   Enter(State::kCalm, view.now);

@@ -366,6 +366,11 @@ class Replay {
     if (!config.pack.empty() && !overlay_.has_value() && run.status == ExitStatus::kInvalid) {
       console_.Print("This replay ran the files of a pack. To try a fix, add `--project .` in your checkout.\n");
     }
+    if (const std::string& prepare = config.found_by.prepare;
+        !recorded.store.empty() && !prepare.empty() && config.pack.empty() && run.status == ExitStatus::kInvalid) {
+      console_.Print(
+          Concat("A stored run is not built again. To try a fix, first run: ", EscapeForTerminal(prepare), "\n"));
+    }
     const std::string failing = ReportSearch(recorded, run);
     const RunSummary result = verdict_.Applied(run.record.result);
     if (Interrupted()) return ExitStatus::kInterrupted;

@@ -88,16 +88,18 @@ void SweepExercise::Expect(const RunConfig& config) {
   EpisodeConfig episodes;
   episodes.time_limit = config.time_limit;
   episodes.longest_outage = config.longest_outage;
-  options_ = {.has_faults = !faults.empty(),
-              .has_real_servers = HasRealServers(config),
-              .has_several_servers = ServerNames(config.nodes).size() > 1,
-              .has_interval = config.nemesis.interval.has_value() && config.parity.empty(),
-              .allows_long_outages = config.longest_outage > kLongestOrdinaryHold,
-              .replaces_clients = ReplacesClients(config),
-              .has_trials = config.has_trials,
-              .planned_outage = PlannedOutageOf(episodes),
-              .left_out = config.parity.empty() ? FaultsLeftOut(config) : std::vector<std::string>(),
-              .command_with_all = CommandWithAllFaults(config)};
+  options_ = {
+      .has_faults = !faults.empty(),
+      .has_real_servers = HasRealServers(config),
+      .has_several_servers = ServerNames(config.nodes).size() > 1,
+      .has_interval = config.nemesis.interval.has_value() && config.parity.empty(),
+      .allows_long_outages = config.longest_outage > kLongestOrdinaryHold,
+      .replaces_clients = ReplacesClients(config),
+      .has_trials = config.has_trials,
+      .asks_for_surges = std::ranges::contains(faults, nemesis_name::kSurge),
+      .planned_outage = PlannedOutageOf(episodes),
+      .left_out = config.parity.empty() && config.at_most.empty() ? FaultsLeftOut(config) : std::vector<std::string>(),
+      .command_with_all = CommandWithAllFaults(config)};
 }
 
 void SweepExercise::Add(uint64_t seed, const Coverage& coverage) {
@@ -212,6 +214,8 @@ std::string SweepExercise::PlanText() const {
   constexpr size_t kMaxNames = 3;
   std::string text;
   if (most_in_flight_ > 1) text = Concat("At most ", most_in_flight_, " operations were in flight at once.\n");
+  if (options_.has_value() && options_->asks_for_surges && !outages_.empty() && !outages_.contains("clients surge"))
+    text += "The plan has no surges, because the test sets --rate, --concurrency or --availability.\n";
   std::vector<std::string> untried = UntriedOutages();
   if (const size_t planned = outages_.size() - TriedPairs(); planned > 0) {
     const bool has_long = std::ranges::any_of(outages_, [](const auto& each) { return each.first.ends_with(" long"); });

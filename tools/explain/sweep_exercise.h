@@ -62,6 +62,7 @@ class SweepExercise {
     bool allows_long_outages = false;
     bool replaces_clients = false;
     bool has_trials = false;
+    bool asks_for_surges = false;
     Duration planned_outage;
     std::vector<std::string> left_out;  // kinds of fault
     std::string command_with_all;

@@ -1,6 +1,7 @@
 #include "tools/explain/sweep_figures.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
@@ -21,7 +22,10 @@ std::vector<SweepFigures::FigureRow> SweepFigures::Rows() const {
     // The worst value comes first, with its lowest seed.
     std::ranges::sort(
         values, {}, [&](const auto& each) { return std::pair(kind.is_cost ? -each.first : each.first, each.second); });
-    rows.push_back({&kind, values[(values.size() - 1) / 2].first, values[0].first, {values[0].second, is_varied_}});
+    rows.push_back({&kind,
+                    std::midpoint(values[(values.size() - 1) / 2].first, values[values.size() / 2].first),
+                    values[0].first,
+                    {values[0].second, is_varied_}});
   }
   return rows;
 }

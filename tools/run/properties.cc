@@ -286,7 +286,14 @@ absl::StatusOr<Verdict> PropertyRun::CheckStored(const std::string& directory, c
   if (!results.is_object()) return absl::DataLossError(Concat(EscapeForTerminal(path), " is damaged"));
   if (results.Find("end") != nullptr || results.Find("skips_final") != nullptr) return VerdictOfEarlyEnd();
   std::set<std::string> shapes;
-  return CheckEvents(recorder_->ReadStored(directory, history), history, &shapes);
+  absl::StatusOr<Verdict> verdict = CheckEvents(recorder_->ReadStored(directory, history), history, &shapes);
+  if (!verdict.ok() || verdict->valid != Validity::kInvalid || recorder_->masked_requests() == 0) return verdict;
+  const Json& witness = verdict->anomalies[0].witness;
+  if (!witness.Dump().contains(kMasked)) return verdict;
+  return VerdictOfProperties(
+      Validity::kUnknown, static_cast<size_t>(verdict->details.IntField("events")),
+      Concat("the stored run has *** in place of some values, which may be the cause of this violation: ",
+             witness.StringField("message"), ". Run the test again with the property"));
 }
 
 absl::StatusOr<std::vector<AssertionSeen>> PropertyRun::Labels(const History& history) const {

@@ -148,20 +148,24 @@ std::vector<Secret> CallersSecrets() {
   return secrets;
 }
 
-// Masks each value that the masked text lacks at its place. Values occur in `text` in their order.
-static void MaskMissingValues(std::string_view* text, Json* values) {
+// Values occur in the masked `text` in their order. One that the text lacks at its place is masked in part, or else
+// whole.
+static void MaskMissingValues(const ValueMasker& masker, std::string_view* text, Json* values) {
   if (values->is_array()) {
-    for (Json& each : values->AsArray()) MaskMissingValues(text, &each);
-  } else if (values->is_string()) {
-    const size_t at = text->find(values->AsString());
-    if (at != std::string_view::npos) return text->remove_prefix(at + values->AsString().size());
-    *values = kMasked;
+    for (Json& each : values->AsArray()) MaskMissingValues(masker, text, &each);
   }
+  if (!values->is_string()) return;
+  std::string value = values->AsString();
+  MaskCredentials(&value);
+  masker.Mask(&value);
+  const size_t at = text->find(value);
+  if (at != std::string_view::npos) text->remove_prefix(at + value.size());
+  *values = at == std::string_view::npos ? kMasked : value;
 }
 
-static void MaskValuesLikeText(std::string_view text, std::string* values) {
+static void MaskValuesLikeText(const ValueMasker& masker, std::string_view text, std::string* values) {
   Json list = ValuesToJson(*values);
-  MaskMissingValues(&text, &list);
+  MaskMissingValues(masker, &text, &list);
   *values = ValuesFromJson(list);
 }
 
@@ -177,8 +181,8 @@ void MaskCalls(const std::vector<Secret>& secrets, ValueMasker* masker, std::vec
       }
     }
     if (!call.has_credentials) continue;
-    MaskValuesLikeText(call.request_body.empty() ? call.request : call.request_body, &call.parameters);
-    MaskValuesLikeText(call.response_body.empty() ? call.response : call.response_body, &call.rows);
+    MaskValuesLikeText(*masker, call.request_body.empty() ? call.request : call.request_body, &call.parameters);
+    MaskValuesLikeText(*masker, call.response_body.empty() ? call.response : call.response_body, &call.rows);
   }
 }
 

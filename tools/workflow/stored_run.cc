@@ -193,7 +193,8 @@ absl::Status StoreMistake(const absl::Status& mistake, const RunConfig& config, 
   command.AddGyre("check").Add({*path});
   if (HasNode(config, &NodeTraits::defines_operations)) command.Add({"-w", WorkloadArgumentOf(config)});
   if (config.properties.has_value()) command.Add({"--properties", PropertiesArgumentOf(config)});
-  return absl::Status(mistake.code(), Concat(mistake.message(), " To try a change on its stored run:\n    ",
+  return absl::Status(mistake.code(), Concat(mistake.message(), " To try a change on its stored run",
+                                             config.found_by.prepare.empty() ? "" : ", build it and run", ":\n    ",
                                              EscapeForTerminal(command.Text())));
 }
 

@@ -155,7 +155,7 @@ class Properties(runs.RunsTestCase):
         self.assertNotIn("hunter2", self.read("store/latest/results.json") + self.read("store/latest/run.json"))
         self.assertEqual([each["message"] for each in json.loads(self.read("store/latest/results.json"))["assertions"]], ["plain"])
         self.assertEqual(self.gyre("explain", status=0).out.count("workload sends n0 POST /charges/"), 2)
-        self.assertIn("paid twice", self.gyre("check", "store/latest", "-w", "./own.py", status=1).out)
+        self.assertIn("paid twice", self.gyre("check", "store/latest", "-w", "./own.py", status=2).out.replace("\n", " "))
         of_messages = self.check("pass", fields='event_kinds = ["send"]')
         silent = self.gyre(*options, "-w", "./posts.py", "--properties", of_messages, status=2)
         Message("no-event-of-the-kind", kind="send").assert_in(silent.out)

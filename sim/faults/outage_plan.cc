@@ -140,7 +140,7 @@ std::vector<PlanEntry> TargetsOfForm(const FaultForm& form, bool is_long, const 
       return PlanEntry{name, &kind, form.way, is_long, group, aim, target};
     };
     if (form.way == kIdle) return {{"clients idle long", &kind, form.way, is_long, group, Aim::kClients, ""}};
-    if (form.kind == nemesis_name::kSurge) return {{"clients surge", &kind, "", false, group, Aim::kClients, ""}};
+    if (form.kind == nemesis_name::kSurge) return {{kSurgeEntry, &kind, "", false, group, Aim::kClients, ""}};
     // A replica that keeps running hides what the others have forgotten.
     const bool hits_all =
         kind.restarts_nodes && !is_long && !HasTarget(config, kMinority) && !HasTarget(config, kLeaders);

@@ -26,6 +26,7 @@ struct PlanEntry {
 // The `way` of an entry that is a series of crashes (crash_tour.h).
 inline constexpr std::string_view kAtFileChanges = "at file changes";
 // Joins the names of a pair.
+inline constexpr char kSurgeEntry[] = "clients surge";
 inline constexpr std::string_view kPairSeparator = " + ";
 
 // One episode of a seed.

@@ -105,8 +105,9 @@ def main() -> None:
         options = ([] if bug.name.startswith("rare/") else template_options(args.gyre, bug)) + shlex.split(args.options)
         cpu = cpus.get()
         try:
-            return run_trial(["taskset", "-c", str(cpu), "timeout", args.budget, args.gyre, "sweep", "--jobs", "1", *options],
-                             bug, project, first)
+            # The budget replaces that of a project's gyre.toml.
+            sweep = [args.gyre, "sweep", "--jobs", "1", "--time-budget", args.budget, *options]
+            return run_trial(["taskset", "-c", str(cpu), "timeout", args.budget, *sweep], bug, project, first)
         finally:
             cpus.put(cpu)
 

@@ -214,7 +214,7 @@ std::string SweepExercise::PlanText() const {
   constexpr size_t kMaxNames = 3;
   std::string text;
   if (most_in_flight_ > 1) text = Concat("At most ", most_in_flight_, " operations were in flight at once.\n");
-  if (options_.has_value() && options_->asks_for_surges && !outages_.empty() && !outages_.contains("clients surge"))
+  if (options_.has_value() && options_->asks_for_surges && !outages_.empty() && !outages_.contains(kSurgeEntry))
     text += "The plan has no surges, because the test sets --rate, --concurrency or --availability.\n";
   std::vector<std::string> untried = UntriedOutages();
   if (const size_t planned = outages_.size() - TriedPairs(); planned > 0) {

@@ -34,15 +34,12 @@ std::string SweepFigures::Text() const {
   std::string text;
   for (const FigureRow& row : Rows()) {
     const auto cell = [&](double value) { return Concat(FigureText(value), row.kind->unit); };
-    absl::StrAppendFormat(&text, "%-21s  %-9s  %s (seed %s)\n", std::string(row.kind->name), cell(row.median),
+    absl::StrAppendFormat(&text, "%-21s  %-9s  %-9s  %s\n", std::string(row.kind->name), cell(row.median),
                           cell(row.worst), ToString(row.worst_seed));
   }
-  return text.empty() ? "" : absl::StrFormat("\n%-21s  %-9s  worst\n%s", "figure", "median", text);
-}
-
-std::optional<Seed> SweepFigures::WorstSeed() const {
-  const std::vector<FigureRow> rows = Rows();
-  return rows.empty() ? std::nullopt : std::optional(rows[0].worst_seed);
+  if (text.empty()) return "";
+  return Concat("\nfigure                 median     worst      in seed\n", text,
+                "For the plots of a seed, run `gyre test` with its --seed and --plots.\n");
 }
 
 Json SweepFigures::ToJson() const {

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,8 +19,6 @@ class SweepFigures {
 
   // A table, or "" without figures.
   std::string Text() const;
-  // The worst seed of the table's first row.
-  std::optional<Seed> WorstSeed() const;
   Json ToJson() const;
 
  private:

@@ -203,7 +203,7 @@ void ReportNoTests(const RunConfig& config, SimulationResult* simulation) {
                                   .casts_doubt = true});
 }
 
-// A container's stdout, and the last line of its log when it exits, are from gyre's init and not from the service.
+// A service's messages on stdout, and the last line of a container's log when it exits, are from gyre.
 void RemoveInitFrom(Json* facts) {
   std::erase_if(facts->AsObject(), [](const auto& member) { return member.first == "stdout"; });
   const Json* log = facts->Find("stderr");
@@ -292,7 +292,9 @@ RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const R
   result.simulation = std::move(simulation);
   result.tests = tests.list;
   for (RunFinding& finding : result.simulation.findings) {
-    if (IsContainer(config.nodes, finding.node) && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
+    const NodeConfig* const node = FindNode(config.nodes, finding.node);
+    const bool is_service = node != nullptr && (node->container.has_value() || node->traits.listens);
+    if (is_service && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
   }
   if (census != nullptr) result.extra_members = ExtraMembersOf(*census);
   if (census != nullptr && config.parity.empty()) RejectUnservedRequests(*census, &result.simulation.findings);
@@ -321,8 +323,8 @@ absl::Status CheckMachine(const SimulationResult& simulation) {
   return absl::OkStatus();
 }
 
-absl::Status AddVerdict(const RunConfig& config, ProgramRun* program, PropertyRun* properties,
-                        const TestsOfCommand& tests, RunResult* result) {
+absl::Status AddVerdict(const RunConfig& config, const RunSurroundings& surroundings, ProgramRun* program,
+                        PropertyRun* properties, const TestsOfCommand& tests, RunResult* result) {
   absl::StatusOr<Verdict> verdict =
       program == nullptr ? JudgeHistory(config, result->simulation.history) : program->Check(&result->simulation);
   if (absl::Status status = verdict.ok() ? properties->Check(result) : absl::OkStatus(); !status.ok()) verdict = status;
@@ -334,6 +336,7 @@ absl::Status AddVerdict(const RunConfig& config, ProgramRun* program, PropertyRu
   if (absl::Status& mistake = result->mistake; !mistake.ok()) {
     if (absl::Status status = CheckMachine(result->simulation); !status.ok()) return status;
     mistake = absl::Status(mistake.code(), Concat(mistake.message(), "\nThe seed was ", ToString(SeedOf(config)), "."));
+    if (!surroundings.allows_mistake) return mistake;
   }
   CheckResult(config, *std::move(verdict), result);
   result->command_output = tests.output;
@@ -417,9 +420,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   result.files = files.Close();
   if (docker != nullptr) docker->Report(&result);
   Report(host, config, &result);
-  if (absl::Status status = AddVerdict(config, program, &properties, tests, &result); !status.ok()) return status;
-  result.mistake = mask.Masked(result.mistake);
-  if (!result.mistake.ok() && !surroundings.allows_mistake) return result.mistake;
+  if (auto status = AddVerdict(config, surroundings, program, &properties, tests, &result); !status.ok()) return status;
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   script.Report(program, &result);

@@ -111,6 +111,8 @@ absl::Status Shrinker::Begin(const RunSummary* recorded, const std::optional<Fai
   if (wanted && !wanted->IsIn(trial->summary)) return absl::AbortedError("The run now fails differently.");
   given_ = best_;
   failure_ = wanted.value_or(FailureGate::Of(trial->summary));
+  // A figure belongs to the whole run. With fewer operations, a correct node can exceed its limit too.
+  is_finished_ = failure_.failure.anomaly == kLimitExceeded;
   if (keeps_subject) failure_.failure.witness.clear();
   if (IsCertainAnomaly(failure_.failure.anomaly) && !HasUsersTest(best_)) failure_ = failure_.AtAnyTime();
   // The recovery check could take the place of the operations that stall a node, but a report must show them.
@@ -143,9 +145,7 @@ RunConfig Shrinker::Result() const {
 }
 
 void Shrinker::Shrink() {
-  // A figure belongs to the whole run. With fewer operations, a correct node can exceed its limit too.
-  is_finished_ = failure_.failure.anomaly == kLimitExceeded;
-  if (is_finished_) return;
+  if (failure_.failure.anomaly == kLimitExceeded) return;
   const auto once = [&](const std::vector<Pass>& passes) {
     for (const Pass& pass : passes) RunPass(pass);
   };

@@ -19,18 +19,21 @@ namespace {
 constexpr size_t kKept = 6;
 constexpr std::chrono::milliseconds kWait{400};
 
-std::pair<int64_t, int64_t> VersionOf(const std::string& path) {
-  struct stat status {};
-  if (stat(path.c_str(), &status) != 0) return {-1, -1};
-  return {status.st_size, status.st_mtim.tv_sec * 1'000'000'000 + status.st_mtim.tv_nsec};
-}
-
 std::string JournalOf(const std::string& directory) { return Concat(directory, "/", kJournalFile); }
+
+// `gyre bisect` adds files to a finished run, which changes only its directory.
+std::pair<int64_t, int64_t> VersionOf(const std::string& directory) {
+  struct stat journal{};
+  struct stat files{};
+  if (stat(JournalOf(directory).c_str(), &journal) != 0 || stat(directory.c_str(), &files) != 0) return {-1, -1};
+  const auto ns = [](const timespec& time) { return time.tv_sec * 1'000'000'000 + time.tv_nsec; };
+  return {journal.st_size, std::max(ns(journal.st_mtim), ns(files.st_mtim))};
+}
 
 }  // namespace
 
 OpenRun::OpenRun(std::string directory)
-    : directory_(std::move(directory)), version_(VersionOf(JournalOf(directory_))), builder_([this] {
+    : directory_(std::move(directory)), version_(VersionOf(directory_)), builder_([this] {
         absl::StatusOr<std::unique_ptr<Trace>> trace =
             ReadTrace(JournalOf(directory_), &progress_);
         {
@@ -85,7 +88,7 @@ absl::StatusOr<std::string> OpenRun::Stories(const Trace& trace) {
   return stories;
 }
 
-bool OpenRun::Fresh() const { return version_ == VersionOf(JournalOf(directory_)); }
+bool OpenRun::Fresh() const { return version_ == VersionOf(directory_); }
 
 std::shared_ptr<OpenRun> OpenRuns::Open(const std::string& directory) {
   const std::lock_guard<std::mutex> lock(mutex_);

@@ -45,7 +45,7 @@ class OpenRun {
 
  private:
   const std::string directory_;
-  const std::pair<int64_t, int64_t> version_;  // of the journal: size and mtime
+  const std::pair<int64_t, int64_t> version_;  // the journal's size, and the time of the last change
   TraceProgress progress_;
   std::mutex mutex_;
   std::condition_variable ready_;

@@ -529,10 +529,6 @@ class Sweep {
       status = Worst(status, Refuse(written));
     }
     PointToFirstFailure();
-    if (const std::optional<Seed> worst = report_.coverage().figures().WorstSeed(); worst && report_.failures() == 0) {
-      console_.Print(Concat("\nPlot a seed: ", EscapeForTerminal(ShellCommand(RunOf(worst->number))), " && ",
-                            ProgramName(), " plot\n"));
-    }
     // The hint of an unknown seed suspects the setup, which a valid seed has shown to work.
     console_.Print(hint_.empty() && !has_valid_seed_ ? hint_of_undone_ : hint_);
     if (!done_.empty() && options_.engine == "local") {

@@ -59,8 +59,8 @@ class Figures(runs.RunsTestCase):
         self.assertEqual(figures["msgs-per-op"], {"median": sorted(values.values())[1], "worst": values[worst], "worst_seed": worst})
         self.assertEqual(figures["max-stable-latency"]["worst"], max(each["workload"]["stable-latencies"]["1"] for each in results.values()))
         self.assertEqual(figures["availability"]["worst"], 1)
-        self.assertRegex(done.out, rf"msgs-per-op .*\(seed {worst}\)")
-        self.assertRegex(done.out, rf"gyre test default --seed {worst} && \S*gyre plot")
+        self.assertRegex(done.out, rf"msgs-per-op .*  {worst}\n")
+        self.assertIn("--plots", done.out)
 
     def test_a_limit_needs_a_figure(self):
         self.assertIn("max-stable-latency", self.gyre("test", "--at-most", "latency=3", status=254).err)

@@ -66,7 +66,8 @@ BANS = [
     (r"std::(shuffle|sample|random_shuffle)\b|(?<![\w:.])s?rand\(", "checkers sim tools workloads", "",
      "differs between standard libraries: use Shuffle (sim/base/rng.h)"),
     (r"#include <chrono>|std::chrono|\b(clock_gettime|gettimeofday)\(|(?<![\w:.>])(std::)?time\((nullptr|NULL|0|&)",
-     "checkers sim workloads", "sim/base/input_watch.cc sim/host sim/init workloads/sdk", "wall time must not reach a record"),
+     "checkers sim workloads", "sim/base/input_watch.cc sim/host sim/init workloads/own_time.cc workloads/own_time.h workloads/sdk",
+     "wall time must not reach a record"),
     (r"std::hash<", "checkers sim workloads", "", "differs between standard libraries: use Hash64 (sim/base/digest.h)"),
     (r"(?<=[.>])(text|headline|reason|why)(\.text)?\.(r?find|starts_with|ends_with|contains)\((?!')"
      r"|\b(r?find|starts_with|ends_with|contains|StartsWith|EndsWith|StrContains)\(([^\"()]*, )?\" ?[a-z]+ [^\"]*\"",

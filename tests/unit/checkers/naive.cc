@@ -355,7 +355,11 @@ Json NaiveStats(const History& history, Parity parity) {
 }
 
 Json NaiveAvailability(const History& history, const AvailabilityGoal& goal) {
-  const uint64_t invokes = static_cast<uint64_t>(Count(history, "", OpType::kInvoke));
+  const auto is_planned = [](const Op& op) {
+    return op.f == Atom("crash") && op.type == OpType::kInfo && op.error.is_null();
+  };
+  const int64_t planned = std::ranges::count_if(history.ops(), is_planned);
+  const uint64_t invokes = static_cast<uint64_t>(Count(history, "", OpType::kInvoke) - planned);
   const uint64_t oks = static_cast<uint64_t>(Count(history, "", OpType::kOk));
   const double wanted = static_cast<double>(goal.at_least.num) / static_cast<double>(goal.at_least.den);
   const double fraction = invokes == 0 ? 1 : static_cast<double>(oks) / static_cast<double>(invokes);

@@ -31,6 +31,7 @@ TABLES = [
     ("checkers/transactions/cycle_search.cc", '    {"G-single-item",', "};"),
     ("checkers/transactions/register_saturation.cc", "kRelationKinds[] =", "};"),
     ("checkers/transactions/weak_isolation.cc", "kCycleKinds[] =", "};"),
+    ("tools/run/figures.h", "kLimitExceeded[] =", ";"),
     ("tools/run/properties.h", "kEventsNotChecked[] =", ";"),
     ("workloads/program_check.cc", "return Anomaly{", ";"),
 ]

@@ -49,6 +49,7 @@ const std::vector<std::string> kOddTexts = {"plain",      "",
 
 // What is typed for options whose values are not just numbers or choices.
 const std::map<std::string, std::vector<std::string>> kTyped = {
+    {"at-most", {"msgs-per-op=30", "max-stable-latency=0.5"}},
     {"availability", {"total", "0", "0.999", "1"}},
     {"concurrency", {"1", "3", "5", "7", "1n", "2n", "10n"}},
     {"consistency-models", {"serializable", "read-atomic,PL-2.99", "strict-serializable", " causal , 1SR"}},

@@ -18,20 +18,22 @@ namespace {
 // The failure stays last.
 void InsertItem(Moment item, Story* story) {
   std::vector<Moment>& moments = story->moments;
-  if (item.time > moments.back().time) item.text = Concat("Later, at ", RoundedTime(item.time.ns()), ": ", item.text);
-  item.time = std::min(item.time, moments.back().time);
   moments.insert(std::ranges::upper_bound(moments.begin(), moments.end() - 1, item.time, {}, &Moment::time), item);
 }
 
-// A short report cuts a block, but not the moments.
+// A short report cuts a block, but not the moments. Those end with the failure, so later items form a block too.
 void InsertItems(std::vector<Moment> items, std::string_view noun, Story* story) {
-  if (items.size() <= kMaxListedItems) {
-    for (Moment& item : items) InsertItem(std::move(item), story);
-    return;
+  const bool are_few = items.size() <= kMaxListedItems;
+  EvidenceBlock block = {
+      are_few ? "After that:" : Concat("The run has ", items.size(), " more ", noun, " items (all with --full):"), {}};
+  for (Moment& item : items) {
+    if (are_few && item.time <= story->moments.back().time) {
+      InsertItem(std::move(item), story);
+    } else {
+      block.lines.push_back(Concat(RoundedTime(item.time.ns()), "  ", item.text));
+    }
   }
-  EvidenceBlock& block = story->stacks.emplace_back();
-  block.title = Concat("The run has ", items.size(), " more ", noun, " items (all with --full):");
-  for (const Moment& item : items) block.lines.push_back(Concat(RoundedTime(item.time.ns()), "  ", item.text));
+  if (!block.lines.empty()) story->stacks.push_back(std::move(block));
 }
 
 // The messages of one instant are decided in the order in which they are sent. If some of them took no decision, the

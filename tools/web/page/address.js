@@ -20,7 +20,7 @@ function encode(value) {
 
 // "12.5s", "80ms" or seconds, as ns; null if it is no time.
 export function timeFrom(text) {
-  const parts = /^(-?[\d.]+)(ns|us|ms|s)?$/.exec(text ?? "");
+  const parts = /^(-?(?:\d+\.?\d*|\.\d+)) *(ns|us|ms|s)?$/.exec(text ?? "");
   return parts ? Number(parts[1]) * {ns: 1, us: 1e3, ms: 1e6, s: 1e9}[parts[2] ?? "s"] : null;
 }
 

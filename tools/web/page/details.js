@@ -36,7 +36,7 @@ export class Details {
       el("p", {}, `sent ${seconds(m.sent, 6)}, `, m.fate === "taken" ? `delivered ${duration(m.ended - m.sent)} later` : "",
         m.fate === "lost" ? el("b", {class: "bad"}, `lost ${duration(m.ended - m.sent)} later: ${visible(m.reason)}`) : "",
         m.fate !== "taken" && m.fate !== "lost" ? "still in flight at the end of the journal" : "",
-        m.lostAtFirst ? el("b", {class: "bad"}, `, lost at first: ${visible(m.lostAtFirst)}`) : "", `; number ${m.number}, #${m.id}`),
+        m.lostAtFirst ? el("b", {class: "bad"}, `, lost at first: ${visible(m.lostAtFirst)}`) : "", `; number ${m.number}, #${BigInt.asUintN(32, BigInt(m.id))}`),
       el("pre", {class: "body"}, pretty(m.body)),
       m.bodySize > m.body.length ? el("p", {class: "quiet"}, `${m.bodySize} bytes, truncated`) : null,
       el("p", {class: "ops"}, m.cause !== null ? go(m.cause, "the message that triggered it") : null,

@@ -1,5 +1,4 @@
-// The part of a sweep's page that says what it tested: figures, labels, services, operations, errors, the plan and
-// options.
+// The part of a sweep's page that says what it tested: figures, labels, services, operations, errors, the plan and options.
 import {el, visible} from "./dom.js";
 import {obligationList} from "./obligations.js";
 
@@ -106,30 +105,21 @@ export function exercisedSection(outcomes) {
   if (!latest) return null;
   const hasFailure = outcomes.some((outcome) => outcome.state === "invalid");
   return [
-    el('h2', {}, latest.seeds === outcomes.length ? 'Tested' : `Tested by the first ${latest.seeds} seeds`),
+    el("h2", {}, latest.seeds === outcomes.length ? "Tested" : `Tested by the first ${latest.seeds} seeds`),
     obligationList(latest.obligations),
-    latest.warning && !hasFailure ? el('p', {class: 'words'}, `Warning: ${visible(latest.warning)}`) : null,
-    table(
-        ['figure', 'median', 'worst', 'in seed'],
-        (latest.figures ?? []).map(({name, median, worst, worst_seed: seed}) => [name, median, worst, seed])),
-    table(
-        ['label', 'seeds', 'count'],
-        (latest.labels ?? []).map(({name, seeds, count}) => [name, share(seeds, latest.seeds), count ?? ''])),
-    table(
-        ['service', 'faults', 'longest outage', 'reaction'],
-        latest.services.map(
-            (service) =>
-                [service.name, service.faults.join(', ') || 'none', `${service.longest_outage_s} s`,
-                 reactionText(service)])),
-    table(
-        ['operation', 'ok', 'failed', 'unknown'],
-        latest.operations.map(({name, ok, failed, unknown}) => [name, ok, failed, unknown])),
+    latest.warning && !hasFailure ? el("p", {class: "words"}, `Warning: ${visible(latest.warning)}`) : null,
+    table(["figure", "median", "worst", "in seed"],
+      (latest.figures ?? []).map(({name, median, worst, worst_seed: seed}) => [name, median, worst, seed])),
+    table(["label", "seeds", "count"], (latest.labels ?? []).map(({name, seeds, count}) => [name, share(seeds, latest.seeds), count ?? ""])),
+    table(["service", "faults", "longest outage", "reaction"], latest.services.map((service) => [
+      service.name, service.faults.join(", ") || "none", `${service.longest_outage_s} s`, reactionText(service)])),
+    table(["operation", "ok", "failed", "unknown"],
+      latest.operations.map(({name, ok, failed, unknown}) => [name, ok, failed, unknown])),
     errorTable(latest.errors ?? []),
-    table(['plan', ''], planRows(latest)),
-    table(
-        ['drawn option', 'values (seeds)'],
-        Object.entries(latest.drawn ?? {}).map(([name, values]) => [`--${name}`, drawnText(values, latest.seeds)])),
-    table(['assertions never satisfied'], latest.unmet_assertions.map((name) => [name])),
-    table(['lines of the model that no seed reached'], latest.unreached_model_lines.map((place) => [place])),
+    table(["plan", ""], planRows(latest)),
+    table(["drawn option", "values (seeds)"],
+      Object.entries(latest.drawn ?? {}).map(([name, values]) => [`--${name}`, drawnText(values, latest.seeds)])),
+    table(["assertions never satisfied"], latest.unmet_assertions.map((name) => [name])),
+    table(["lines of the model that no seed reached"], latest.unreached_model_lines.map((place) => [place])),
   ];
 }

@@ -124,8 +124,13 @@ function facts(run) {
   const result = stored.run?.result;
   const again = `gyre replay ${/^[\w@%+=:,./-]+$/.test(stored.directory) ? stored.directory : `'${stored.directory.replaceAll("'", "'\\''")}'`}`;
   const copied = el("span", {role: "status", class: "quiet"});
+  const perOperation = stored.results?.net?.servers?.["msgs-per-op"];
+  const stable = stored.results?.workload?.["stable-latencies"];
   const rows = result ? [
-    ["operations", result.operations], ["messages", result.messages], ["virtual time", `${Number(result.virtual_s?.toFixed(3))} s`],
+    ["operations", result.operations], ["messages", result.messages],
+    ...(perOperation ? [["messages between nodes", `${perOperation.toFixed(2)} per operation`]] : []),
+    ...(stable ? [["stable latency", `${stable["0.5"]} ms (median), ${stable["1"]} ms (maximum)`]] : []),
+    ["virtual time", `${Number(result.virtual_s?.toFixed(3))} s`],
     ["real time", `${result.wall_s.toFixed(2)} s${result.wall_s > 0 ? `, ${(result.virtual_s / result.wall_s).toFixed(1)}x` : ""}`],
     ["ended", result.reason], ["determinism", `${result.grade}${result.leak ? `: ${result.leak}` : ""}`], ["digest", result.digest ?? "none"],
   ] : [];

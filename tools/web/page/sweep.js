@@ -6,15 +6,17 @@ import {exercisedSection, latestSummary} from "./exercised.js";
 import {link} from "./list.js";
 import {when} from "./news.js";
 import {verdictOfObligations} from "./obligations.js";
-import {readAddress} from "./address.js";
+import {readAddress, writeAddress} from "./address.js";
 
 const REFRESH = 5000;    // ms
 const SQUARES = 1000;    // that are made at a time
+const ENDLESS = 1e9;     // the last seed of a sweep that ends by its time budget
 const STATES = ["invalid", "unknown", "broken", "valid"];
 
 // The sweep's command, for one seed.
 function again(command, seed) {
-  return command.replace(/--seeds[ =]\S+/, `--seeds ${seed}`);
+  const option = /--(seeds|first-seed)[ =]\S+/;
+  return option.test(command) ? command.replace(option, `--seeds ${seed}`) : command.replace(" sweep ", ` sweep --seeds ${seed} `);
 }
 
 class Sweep {
@@ -52,12 +54,14 @@ class Sweep {
   draw() {
     const {head, outcomes} = this;
     document.title = `sweep of ${head.workload}`;
-    replace(this.title, `${visible(head.workload)}, seeds ${seedText(head.first, head.varies)} to ${seedText(head.last, head.varies)}`);
+    const isEndless = head.last === ENDLESS;
+    const last = isEndless ? outcomes.at(-1)?.seed ?? head.first : head.last;
+    replace(this.title, `${visible(head.workload)}, seeds ${seedText(head.first, head.varies)} to ${seedText(last, head.varies)}`);
     replace(this.command, visible(head.command));
     const counts = STATES.map((state) => [state, outcomes.filter((outcome) => outcome.state === state).length]).filter(([, count]) => count);
     const verdict = verdictOfObligations(latestSummary(outcomes)?.obligations) ?? "valid";
     const isUnmet = verdict !== "valid" && outcomes.every((outcome) => outcome.state === "valid");
-    replace(this.summary, `${when({name: this.name})}: ${outcomes.length} of ${head.last - head.first + 1} seeds finished: `,
+    replace(this.summary, `${when({name: this.name})}: ${outcomes.length}${isEndless ? "" : ` of ${last - head.first + 1}`} seeds finished: `,
       counts.map(([state, count], i) => [i ? ", " : "", el("span", {class: `verdict ${state}`}, `${count} ${state}`)]),
       isUnmet ? [". The sweep is ", el("span", {class: `verdict ${verdict}`}, verdict), ": an obligation is not met."] : null);
     replace(this.groups, this.groupCards());
@@ -81,6 +85,7 @@ class Sweep {
 
   choose(outcome) {
     this.chosen = outcome;
+    writeAddress(["seed"], [["seed", String(outcome.seed)]]);
     replace(this.detail, el("div", {class: "card"},
       el("p", {}, `Seed ${this.seedOf(outcome)}: `, el("span", {class: `verdict ${outcome.state}`}, outcome.state),
         outcome.group ? `, ${visible(outcome.group)}` : ""),

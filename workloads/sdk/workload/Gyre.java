@@ -441,8 +441,7 @@ public final class Gyre {
                 case "check_events" -> object("violation", violationInEvents(workload, (List<Op>) request.get("events")));
                 default -> throw new IllegalStateException("gyre is newer than this library. Update the library.");
             };
-            send(LABELS.isEmpty() ? response
-                                  : response.with("labels", List.copyOf(LABELS.keySet())).with("counts", LABELS));
+            send(LABELS.isEmpty() ? response : response.with("labels", List.copyOf(LABELS.keySet())).with("counts", LABELS));
             LABELS.clear();
         }
     }

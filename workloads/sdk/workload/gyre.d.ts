@@ -15,73 +15,19 @@ export type Recorded<Op, Result = Json> = Op & { index: number; client: number; 
 );
 
 /** An event of the run. docs/reference/properties.md describes the fields. Times are in seconds. */
-export type Event<
-    Body = {
-      type: string; [name: string]: Json
-    },
-    Op = {
-      f: string
-    },
-    Result = Json> = {
-  index: number; time: number
-}&(|{
-  kind: 'send'|'receive';
-  node: string;
-  from: string;
-  to: string;
-  id: number;
-  body: Body
-}|{
-  kind: 'drop';
-  node: string;
-  from: string;
-  to: string;
-  id: number;
-  body: Body;
-  reason: string
-}|{
-  kind: 'request';
-  node: string;
-  from: string;
-  to: string;
-  id: number;
-  port: number;
-  protocol: string;
-  request: string;
-  request_headers: Record<string, string>;
-  request_body: string;
-  response: string;
-  response_headers: Record<string, string>;
-  response_body: string;
-  parameters: Json[][];
-  rows: Json[][];
-  outcome: string;
-  connection: number;
-  received: number|null;
-  end: number
-}|{
-  kind: 'log'|'exit';
-  node: string;
-  text: string
-}|{
-  kind: 'start';
-  node: string
-}|{
-  kind: 'fault';
-  node: null;
-  body: {f: string; [name: string]: Json}
-}|{
-  kind: 'operation';
-  node: string|null;
-  op: Op&{
-    outcome: 'ok'|'fail'|'unknown';
-    result?: Result;
-    error?: Json;
-    client: number;
-    time: Time;
-    final: boolean
-  }
-});
+export type Event<Body = { type: string; [name: string]: Json }, Op = { f: string }, Result = Json> = { index: number; time: number } & (
+  | { kind: 'send' | 'receive'; node: string; from: string; to: string; id: number; body: Body }
+  | { kind: 'drop'; node: string; from: string; to: string; id: number; body: Body; reason: string }
+  | { kind: 'request'; node: string; from: string; to: string; id: number; port: number; protocol: string; request: string;
+      request_headers: Record<string, string>; request_body: string; response: string; response_headers: Record<string, string>;
+      response_body: string; parameters: Json[][]; rows: Json[][]; outcome: string; connection: number; received: number | null;
+      end: number }
+  | { kind: 'log' | 'exit'; node: string; text: string }
+  | { kind: 'start'; node: string }
+  | { kind: 'fault'; node: null; body: { f: string; [name: string]: Json } }
+  | { kind: 'operation'; node: string | null;
+      op: Op & { outcome: 'ok' | 'fail' | 'unknown'; result?: Result; error?: Json; client: number; time: Time; final: boolean } }
+);
 
 /** As the expected result of `step`: every result is allowed. */
 export declare const ANY: unique symbol;

@@ -36,7 +36,7 @@ class Violation extends Error {
 
 const descriptor = Number(process.env.GYRE_WORKLOAD_FD);
 const chunk = Buffer.alloc(1 << 16);
-const labels = new Map();  // counts since the last response
+const labels = new Map(); // counts since the last response
 const TEXT_PARTS = ['a', 'b', 'Z', '0', '-1', ' ', "'", '"', '\\', '%', '/', '..', '<b>', '&', ';', '\n', '\0', 'null',
   '\xe9', '\xdf', '\u65e5\u672c', '\u{1f600}', 'e\u0301', '\u202e', ',', ':', '=', '|', '{', '}', '\t', '\r'];
 
@@ -243,7 +243,7 @@ function serveModel(workload) {
   for (;;) {
     const request = receive();
     const response = handlers[request.type](request);
-    send(labels.size > 0 ? {...response, labels: [...labels.keys()], counts: Object.fromEntries(labels)} : response);
+    send(labels.size > 0 ? { ...response, labels: [...labels.keys()], counts: Object.fromEntries(labels) } : response);
     labels.clear();
   }
 }

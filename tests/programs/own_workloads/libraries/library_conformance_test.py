@@ -142,7 +142,7 @@ class Conformance:
         for bound, value in DRAWS:
             self.assertEqual(message, {"draw": bound})
             message = ask({"value": value})
-        self.assertEqual(message, {"op": DRAWN, "labels": ["drawn"]})
+        self.assertEqual(message, {"op": DRAWN, "labels": ["drawn"], "counts": {"drawn": 1}})
         self.assertEqual(ask({"type": "check_events", "events": []}), {"violation": None})
 
     def test_a_property_from_the_sweep_to_the_fix(self):

@@ -67,10 +67,9 @@ Verdict CheckLimits(const RunConfig& config, const Figures& figures) {
       missing = Concat("the run has no ", kind->name, ", which needs a finished run of ", kind->needs);
     } else if (figure->second > limit) {
       verdict.valid = Validity::kInvalid;
-      verdict.anomalies.push_back({kLimitExceeded,
-                                   Json::ObjectOf({{"figure", kind->name},
-                                                   {"measured", Concat(figure->second, kind->unit)},
-                                                   {"at-most", Concat(limit, kind->unit)}})});
+      verdict.anomalies.push_back({kLimitExceeded, Json::ObjectOf({{"figure", kind->name},
+                                                                   {"measured", Concat(figure->second, kind->unit)},
+                                                                   {"at-most", Concat(limit, kind->unit)}})});
     } else {
       met.push_back(Concat(kind->name, " was ", FigureText(figure->second), kind->unit));
     }

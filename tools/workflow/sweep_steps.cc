@@ -59,7 +59,7 @@ absl::StatusOr<RunConfig> ConfigWithoutFaults(const ResolvedTest& test) {
   RunConfig config = calm->At({1});
   config.found_by.without_faults = true;
   config.found_by.command = test.At({1}).found_by.command;  // matches only if the test has no faults either
-  config.secrets = test.config().secrets;  // found_by still has the words of the faults
+  config.secrets = test.config().secrets;                   // found_by still has the words of the faults
   return config;
 }
 

@@ -16,19 +16,19 @@ namespace gyre {
 namespace {
 
 // The failure stays last.
-void InsertItem(Moment item, Story* story) {
+void InsertItem(const Moment& item, Story* story) {
   std::vector<Moment>& moments = story->moments;
   moments.insert(std::ranges::upper_bound(moments.begin(), moments.end() - 1, item.time, {}, &Moment::time), item);
 }
 
 // A short report cuts a block, but not the moments. Those end with the failure, so later items form a block too.
-void InsertItems(std::vector<Moment> items, std::string_view noun, Story* story) {
+void InsertItems(const std::vector<Moment>& items, std::string_view noun, Story* story) {
   const bool are_few = items.size() <= kMaxListedItems;
   EvidenceBlock block = {
       are_few ? "After that:" : Concat("The run has ", items.size(), " more ", noun, " items (all with --full):"), {}};
-  for (Moment& item : items) {
+  for (const Moment& item : items) {
     if (are_few && item.time <= story->moments.back().time) {
-      InsertItem(std::move(item), story);
+      InsertItem(item, story);
     } else {
       block.lines.push_back(Concat(RoundedTime(item.time.ns()), "  ", item.text));
     }
@@ -126,7 +126,7 @@ void AddOperationItems(const Evidence& evidence, Story* story) {
     if (item.time >= told.back().time) item.time = operation.from;
     if (!is_told) items.push_back(std::move(item));
   }
-  InsertItems(std::move(items), "operation", story);
+  InsertItems(items, "operation", story);
 }
 
 std::vector<std::string_view> AddDecisionItems(std::vector<Decision> decisions, const Evidence& evidence,
@@ -155,7 +155,7 @@ std::vector<std::string_view> AddDecisionItems(std::vector<Decision> decisions, 
       story->messages.insert(std::ranges::upper_bound(story->messages, number), number);
     }
     if (!moments.empty()) kinds.push_back(kind);
-    InsertItems(std::move(moments), kind, story);
+    InsertItems(moments, kind, story);
   }
   return kinds;
 }

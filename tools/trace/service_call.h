@@ -54,7 +54,7 @@ struct ServiceCall {
   int64_t request_headers = 0;
   int64_t response_headers = 0;
   std::vector<uint32_t> packets = {};  // numbers in the trace, ascending; never empty
-  // Of SQL and Redis, as in WireMessage::values.
+  // The values of an SQL or Redis call, as in WireMessage::values.
   std::string parameters = {};
   std::string rows = {};
 

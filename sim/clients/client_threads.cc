@@ -169,6 +169,7 @@ void ClientThreads::Dispatch(Emit emit, Instant now) {
   OpenClient(thread, now);
   thread.busy = true;
   thread.requests = 0;
+  thread.patience = emit.patience;
   thread.op = Op();
   thread.op.process = thread.process;
   thread.op.type = OpType::kInvoke;
@@ -230,7 +231,8 @@ void ClientThreads::SendRequest(Thread& thread, Rpc rpc, Instant now) {
   thread.request = std::move(rpc.body);
   SetRequestBody(thread.request, thread.awaited, &message);
   thread.sent = transit_->Send(slot, thread.endpoint, now, rpc.is_ordered);
-  queue_->SetAlarm(thread.timeout, now + spec_.rpc_timeout + (thread.op.final ? spec_.final_extra : Duration()));
+  thread.due = now + spec_.rpc_timeout + (thread.op.final ? spec_.final_extra : Duration());
+  queue_->SetAlarm(thread.timeout, std::max(thread.due, now + thread.patience));
 }
 
 void ClientThreads::OnMessage(uint32_t slot, Instant now) {
@@ -326,7 +328,12 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
   op.exception = std::move(completion.exception);
   watch_.OnCompletion(op.f.text(), IsAnswered(op) || thread.requests == 0);
   if (thread.requests > 0) {
+    using enum Attempt::Wait;
+    const bool is_overdue = now >= thread.due;
     const Answer answer = AnswerOf(thread, op, completion.answer);
+    const Attempt::Wait overdue = thread.patience == Duration()                  ? kCutShort
+                                  : answer == Answer::kServed || IsRejection(op) ? kLate
+                                                                                 : kEnough;
     const bool must_recover = spec_.must_recover && thread.index < context_.steady;
     watch_.Add({.node = static_cast<uint32_t>(thread.index % servers_.size()),
                 .f = std::string(op.f.text()),
@@ -335,10 +342,11 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
                 .error = op.error.is_null() ? op.exception.Field("class") : op.error,
                 .is_rejected = completion.answer == Answer::kDeclined || IsRejection(op),
                 .thread = must_recover ? std::optional(thread.index) : std::nullopt,
-                .answer = answer,
+                .answer = is_overdue && overdue != kCutShort ? Answer::kNone : answer,
                 .is_probe = is_probing_,
                 .completed = now,
-                .arguments = Hash64(arguments.Dump())});
+                .arguments = Hash64(arguments.Dump()),
+                .wait = is_overdue ? overdue : kEnough});
   }
   Record(std::move(op), now);
   thread.busy = false;

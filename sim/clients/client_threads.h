@@ -86,6 +86,8 @@ class ClientThreads {
     uint32_t requests = 0;           // of the operation so far
     bool asks_driver = false;        // and not its node
     MessageId sent;                  // the message of that request
+    Instant due;                     // when an ordinary client would give up on it
+    Duration patience;               // as in Emit
     absl::flat_hash_set<uint64_t> given_up;  // ids of requests of `client` that timed out; looked up only
     AlarmId timeout;
   };

@@ -57,6 +57,7 @@ struct Emit {
   // If set, it replaces `f` and `value` at the moment of the invocation. It is never called for a removed operation.
   std::function<std::pair<Atom, Json>()> deferred = nullptr;
   bool is_required = false;  // it belongs to an earlier operation, so no override removes or moves it
+  Duration patience = {};    // its client waits at least this long for a response
 };
 // Nothing now; ask again after the next event, or at `until` at the latest.
 struct Pending {

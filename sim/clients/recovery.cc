@@ -1,7 +1,8 @@
 // Each node is probed, with one operation at a time, until it has answered or its time is over. The pauses grow with
 // the time that has passed, so a wait of minutes costs few operations. A workload draws its own operations, so a rare
 // kind may not come up: a subject that has not failed yet gets only a limited number of probes. An operation may also
-// usually fail, so an unproven outage gets more probes when its time is over.
+// usually fail, so an unproven outage gets more probes when its time is over. So does an operation that has timed out,
+// because it may only be slow: those probes wait longer.
 #include "sim/clients/recovery.h"
 
 #include <algorithm>
@@ -22,6 +23,13 @@ constexpr Duration kGapBetweenProbes = Milliseconds(10);
 // The probes of one node, as multiples of ProbePlan::per_node.
 constexpr uint64_t kProbesForUntriedSubject = 8;
 constexpr uint64_t kMaxProbes = 60;
+
+bool NeedsPatience(const Outage& outage) { return outage.is_proven() && outage.last.wait == Attempt::Wait::kCutShort; }
+
+// More probes could not change the verdict.
+bool IsSettled(const Outage& outage) {
+  return outage.last.wait == Attempt::Wait::kLate || (outage.is_proven() && !NeedsPatience(outage));
+}
 
 class ProbeGenerator : public Generator {
  public:
@@ -49,6 +57,9 @@ class ProbeGenerator : public Generator {
     }
     if (offered_.free_threads.empty()) return Pending{wake};
     Generated next = workload_->Next(offered_);
+    if (Emit* emit = std::get_if<Emit>(&next); emit != nullptr && context.now >= plan_.deadline) {
+      if (std::ranges::any_of(outages, NeedsPatience)) emit->patience = plan_.patience;
+    }
     const Pending* pending = std::get_if<Pending>(&next);
     if (pending == nullptr) return next;
     if (context.now >= plan_.deadline) return Exhausted{};
@@ -82,7 +93,7 @@ class ProbeGenerator : public Generator {
   // Instant::Max() if the lane needs no more probes.
   Instant DueTimeOf(uint32_t index, const std::vector<Outage>& outages, const GeneratorContext& context) const {
     const Lane& lane = lanes_[index];
-    if (context.now >= plan_.deadline && std::ranges::any_of(outages, &Outage::is_proven)) return Instant::Max();
+    if (context.now >= plan_.deadline && std::ranges::any_of(outages, IsSettled)) return Instant::Max();
     bool is_untried = lane.probes == 0 || (plan_.follows_faults && lane.probes < plan_.per_node);
     // An operation may be waiting for one at another node, so a lasting outage concerns all lanes.
     bool is_failing = std::ranges::any_of(outages, &Outage::is_established);
@@ -177,7 +188,9 @@ RunFinding OutageFinding(const Outage& outage, const std::vector<std::string>& n
   const auto& [thread, node, f] = outage.subject;
   const bool is_proven = outage.is_proven();
   const bool is_of_one_node = node.has_value() && nodes.size() > 1;
-  const char* const what = !is_proven                                               ? "keeps-failing"
+  const bool is_slow = outage.last.wait == Attempt::Wait::kLate;
+  const char* const what = is_slow                                                  ? "stays-slow"
+                           : !is_proven                                             ? "keeps-failing"
                            : outage.last_served == Instant() && !thread.has_value() ? "never-answers"
                            : check.faults.empty()                                   ? "stops-answering"
                            : check.repeats_test                                     ? "test-never-passes"
@@ -189,6 +202,7 @@ RunFinding OutageFinding(const Outage& outage, const std::vector<std::string>& n
                                {"attempts", outage.attempts},
                                {"served_ns", outage.last_served.ns()},
                                {"error", ErrorAsText(outage.last.error)}});
+  if (is_slow) facts.Set("took_ns", (outage.last.completed - outage.last.invoked).ns());
   if (thread.has_value()) facts.Set("client", ClientName(*thread + 1));
   if (is_of_one_node) facts.Set("only_at", nodes[*node]);
   RunFinding finding = RecoveryFinding(nodes[node.value_or(outage.last.node)], std::move(facts), check);

@@ -9,7 +9,8 @@
 //     after it served other ones, and has never served arguments that it had refused with that error.
 //
 // Any other failure that depends on the data may still be correct, as with a shop that is sold out. It is an
-// unproven outage.
+// unproven outage. Timeouts are too, once a patient probe has got a result: a read may be slow because the data has
+// grown, and not because of a fault.
 #include "sim/clients/recovery_watch.h"
 
 #include <algorithm>
@@ -70,6 +71,7 @@ bool RecoveryWatch::IsAvoidable(const Attempt& attempt, Habits* habits) {
 void RecoveryWatch::Add(const Attempt& attempt, std::optional<Instant> calm_since) {
   Kind& kind = kinds_[attempt.f];
   CountTurn(attempt, calm_since, &kind);
+  if (attempt.wait == Attempt::Wait::kLate) late_ = attempt;
   // An exception passes for a refusal only while its kind of operation has never worked (ClientThreads::AnswerOf).
   if (attempt.answer == Answer::kServed && records_[{std::nullopt, std::nullopt, attempt.f}].served == 0) {
     for (auto& [subject, record] : records_) {
@@ -126,6 +128,9 @@ Outage RecoveryWatch::OutageOf(const ProbeSubject& subject, const Record& record
   // A report names the last kind of operation of a silent node, and so needs the last success of that kind.
   const auto of_kind = records_.find({subject.thread, subject.node, record.last.f});
   const Instant served = of_kind == records_.end() ? record.last_served : of_kind->second.last_served;
+  if (late_.has_value() && record.last.wait != Attempt::Wait::kEnough) {
+    return {subject, std::min(weight, Outage::Weight::kUnproven), record.probes, served, *late_};
+  }
   return {subject, weight, record.probes, served, blamed->last};
 }
 

@@ -92,6 +92,7 @@ class RecoveryWatch {
 
   std::map<ProbeSubject, Record> records_;
   std::map<std::string, Kind> kinds_;
+  std::optional<Attempt> late_;  // the last probe whose result came after the timeout
 };
 
 }  // namespace gyre

@@ -20,6 +20,12 @@ namespace gyre {
 
 // An operation that reached its end after at least one request.
 struct Attempt {
+  enum class Wait : uint8_t {
+    kEnough,
+    kCutShort,  // it timed out, and a patient client might have got a result
+    kLate,      // a patient client got a result, after the timeout
+  };
+
   uint32_t node = 0;  // index among the nodes that clients ask
   std::string f;
   Instant invoked;
@@ -31,6 +37,7 @@ struct Attempt {
   bool is_probe = false;
   Instant completed = {};
   uint64_t arguments = 0;  // a hash
+  Wait wait = Wait::kEnough;
 };
 
 class ServiceWatch {

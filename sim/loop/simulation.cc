@@ -398,6 +398,7 @@ void Simulation::CheckRecovery(Instant now) {
   if (probes_ == nullptr) return CheckHealth(now);
   probe_plan_.follows_faults = !faults_.Past().empty();
   probe_plan_.deadline = std::max(now, *faults_.healed_at() + config_.recover_within);
+  probe_plan_.patience = config_.recover_within / 5;
   clients_.StartProbes(Probes(probes_, &liveness_.recovery(), probe_plan_), now);
 }
 

@@ -78,6 +78,8 @@ def answer(request):
         return {"type": "init_ok"}
     if not is_available():
         return {"type": "error", "code": 11, "text": "no leader"}
+    if FLAW == "slows-down" and RESTARTED:
+        time.sleep(0.3)
     state["next"] += 1
     save()
     return {"type": "generate_ok", "id": f"{state['name']}-{state['next']}"}
@@ -96,6 +98,8 @@ def main():
         threading.Thread(target=serve, daemon=True).start()
     for line in sys.stdin:
         message = json.loads(line)
+        if FLAW == "falls-silent" and RESTARTED and message["body"]["type"] != "init":
+            continue
         body = {**answer(message["body"]), "in_reply_to": message["body"]["msg_id"]}
         print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
 

@@ -66,6 +66,11 @@ class Nodes(runs.RunsTestCase):
         self.run_with("recovers-slowly", RESTART, status=0)
         self.run_with("recovers-slowly", RESTART, "--recover-within", 60, status=1)
 
+    def test_timeouts_prove_an_outage_only_if_a_patient_client_gets_nothing(self):
+        slow = self.run_with("slows-down", RESTART, status=2)
+        Message("stays-slow").assert_in(slow.out)
+        self.assertEqual(self.run_with("falls-silent", RESTART, status=1).json()["anomaly"], "no-recovery")
+
     def test_one_node_that_never_recovers_is_named(self):
         Message("node-never-recovers").assert_in(self.run_with("never-recovers", RESTART, nodes=3, status=1).out)
 

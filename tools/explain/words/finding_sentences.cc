@@ -191,6 +191,9 @@ constexpr Sentence kSentences[] = {
      "{f} [still fails]< at {only_at}>< for client {client}> after {seconds} s without faults, with: {error}\n"
      "gyre cannot tell whether that is correct. In a workload program, return a correct refusal as a result, which "
      "its checks then see." RECOVERY_LIMIT},
+    {"stays-slow", Lead::kNone,
+     "{f} [is still slow] after {seconds} s without faults: it works, but took {took_ns}\n"
+     "gyre cannot tell whether that is correct. If it is, raise --rpc-timeout."},
     {"ignores-request", Lead::kName,
      "has [not responded] to a request {seconds} s after the load ended." RECOVERY_LIMIT},
     {"test-hangs", Lead::kNone, "the test [did not finish]." RECOVERY_LIMIT},

@@ -159,7 +159,7 @@ class Zoo:
         if self.args.save:
             path = Path(self.args.save, re.sub("[ /]", "-", f"{row.group}-{row.name}.json"))
             path.unlink(missing_ok=True)
-            story = f"{row.name}: {row.what}. Deciding event: {why}."
+            story = f"{row.name}: {row.what}. Deciding item: {why}."
             self.gyre("save", shrunk["store"], str(path), "--nearby", "0", "--story", story, statuses=[0])
         return f"{after['operations']} ops + {after['faults']} faults of {before['operations']} + {before['faults']}; {why}"
 

@@ -24,7 +24,7 @@ std::vector<CommandOption> AllOptions() {
         if (row.meaning.find("(default: ") != std::string::npos) row.otherwise.clear();
         if (entry.kind == OptionEntry::kRefused) row.meaning = Concat("Refused: ", spec.help);
         if (entry.kind == OptionEntry::kIgnored) row.meaning = Concat("Ignored: ", spec.help);
-        if (spec.page == HelpPage::kWorkloads && !WorkloadsWithOption(spec.name).empty()) {
+        if (spec.page == HelpPage::kWorkloads) {
           row.meaning += Concat(" (", absl::StrJoin(WorkloadsWithOption(spec.name), ", "), ")");
         }
         const Words words(row.name, row.takes, row.otherwise, row.meaning);

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "checkers/witness.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
@@ -20,7 +19,6 @@
 #include "tools/explain/story/markdown.h"
 #include "tools/explain/story/report_json.h"
 #include "tools/explain/told_run.h"
-#include "tools/explain/words/outcome.h"
 #include "tools/search/bisector.h"
 #include "tools/search/changes.h"
 #include "tools/search/pauses.h"
@@ -75,13 +73,11 @@ class BisectRun {
     Trials trials(line_.options.search);
     trials.describe = Describe;
     if (uses_snapshots_) trials.ShareStarts(recorded->record.result);
-    Bisector bisector(config, &trials, LocateFailure);
-    const char* sought = "the cause";
-    trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", Counted(trials.runs(), "run"))); };
-    bisector.after_faults = [&](const Removal* needed) {
-      PrintExperiments(bisector, config, needed, *recorded, &trials);
+    Bisector bisector(config, &trials);
+    trials.progress = [&] {
+      progress_.Show(Concat("Looking for what the failure needs: ", Counted(trials.runs(), "run")));
     };
-    const absl::Status status = bisector.FindCause(same_rules ? &recorded->record.result : nullptr);
+    const absl::Status status = bisector.Begin(same_rules ? &recorded->record.result : nullptr);
     progress_.Clear();
     if (absl::IsAborted(status)) {
       console_.Complain(
@@ -89,24 +85,19 @@ class BisectRun {
       return ExitStatus::kNotReproduced;
     }
     if (!status.ok()) return Refuse(status);
-    if (bisector.cause().is_elsewhere) console_.Print(Concat("In a shorter run: ", bisector.headline(), "\n\n"));
-    PrintCause(bisector.cause());
-    if (!Interrupted() && !bisector.cause().is_elsewhere && bisector.failure().packets == 0) {
-      PrintWhenVisible(config, bisector);
-    }
-    sought = "what the failure needs";
+    // The files of a run that does something else today say nothing about this failure.
+    const std::string given = recorded->record.result.digest == bisector.failure().digest ? recorded->store : "";
+    TestFaults(config, given, &bisector, &trials);
     bisector.FindBounds();
     progress_.Clear();
     if (!trials.failure().ok()) {
       console_.Complain(Concat("The search ended early: ", trials.failure().message(), "."));
-    } else if (Interrupted() || (trials.stopped() && !bisector.cause().blame.has_value())) {
+    } else if (Interrupted() || trials.stopped()) {
       console_.Print(Interrupted() ? "Interrupted: the search is incomplete.\n"
                                    : "The time budget ran out: the search is incomplete.\n");
-    } else if (trials.stopped()) {
-      console_.Print("The time budget cut the search short, so the answer may depend on this machine's load.\n");
     }
     if (trials.stopped() && trials.failure().ok() && !Interrupted()) console_.Print(BusyMachineNote());
-    const std::optional<ExitStatus> end = Conclude(bisector, config, *recorded, trials);
+    const std::optional<ExitStatus> end = Conclude(bisector, config, given, trials);
     if (!end.has_value()) {
       console_.Print(kSnapshotDiffers);
       uses_snapshots_ = false;
@@ -132,19 +123,19 @@ class BisectRun {
     return ExitStatus::kValid;
   }
 
-  // These experiments work for any program, so their results come before the search for a pattern.
-  void PrintExperiments(const Bisector& bisector, const RunConfig& config, const Removal* needed,
-                        const Recorded& recorded, Trials* trials) {
-    progress_.Clear();
-    console_.Print(Concat(bisector.failure().failure.anomaly, ": ", bisector.headline(), "\n\n"));
-    console_.Print(NeededFaultsInWords(bisector.cause()));
+  // `given` is the directory of the run, or empty.
+  void TestFaults(const RunConfig& config, const std::string& given, Bisector* bisector, Trials* trials) {
+    const RunSummary& failure = bisector->failure();
+    console_.Print(Concat(failure.failure.anomaly, ": ", EscapeForTerminal(failure.text), "\n\n"));
     std::fflush(console_.out);
-    if (needed == nullptr) return;
-    const std::string directory = recorded.record.result.digest == bisector.digest() ? recorded.store : "";
+    const std::optional<Removal> needed = bisector->FindNeededFaults();
+    progress_.Clear();
+    console_.Print(NeededFaultsInWords(bisector->cause()));
+    std::fflush(console_.out);
+    if (!needed.has_value()) return;
     absl::Status stored;
-    const std::optional<FailureWindow> window =
-        ExamineFault({config, *needed, FailureGate::Of(bisector.failure()).AtAnyTime(), directory},
-                     line_.options.place.store, trials, &stored);
+    const std::optional<FailureWindow> window = ExamineFault(
+        {config, *needed, FailureGate::Of(failure).AtAnyTime(), given}, line_.options.place.store, trials, &stored);
     progress_.Clear();
     if (!stored.ok()) console_.Complain(stored);
     if (!window.has_value()) return;
@@ -173,34 +164,6 @@ class BisectRun {
     return has_failed_ && IsPassingRun(why) ? ExitStatus::kNotReproduced : ExitStatus::kUsage;
   }
 
-  void PrintWhenVisible(const RunConfig& config, const Bisector& bisector) const {
-    const std::string& anomaly = bisector.failure().failure.anomaly;
-    const History* const history = bisector.history();
-    const History* const real = bisector.real_history();
-    if (const std::optional<size_t> seen = history ? FirstVisible(config, *real, anomaly) : std::nullopt) {
-      const Op& op = (*history)[*seen];
-      console_.Print(Concat("Visible from     ", ToString(op.time),
-                            " on: ", ClientOf(op.process, CheckOptionsOf(config)), " ", op.f.text(), " ",
-                            EscapeForTerminal(Shortened(op.value.Dump(), 30)), " ", OutcomeInWords(op.type), "\n"));
-      return;
-    }
-    const FirstFailure& finding = bisector.location();
-    const bool is_of_history = !finding.object.is_null() && bisector.failure().failure.events.empty();
-    if (is_of_history || finding.shown == Instant::Max()) return;
-    console_.Print(Concat("Visible from     ", ToString(finding.shown), " on: ", finding.subject, " ", anomaly, "\n"));
-  }
-
-  void PrintCause(const Cause& cause) const {
-    const CauseWords words = InWords(cause);
-    if (!words.label.empty()) {
-      const std::string label = Concat(words.label, ": ");
-      console_.PrintLines(Concat(Painted(Paint::kStrong, Hanging(label, words.why, console_.columns), console_.colour),
-                                 "\n\n", Hanging(std::string(label.size(), ' '), words.evidence, console_.columns),
-                                 "\n\n"));
-    }
-    std::fflush(console_.out);
-  }
-
   // `run` is the directory of the reduced run.
   void PrintItems(const Bisector& bisector, const std::string& run) {
     if (const auto told = TellRun(run); told.ok() && !(*told)->stories.empty()) {
@@ -222,63 +185,51 @@ class BisectRun {
     console_.Print(Concat(CertaintySentence(*bisector.certain()), "\n\n"));
   }
 
-  // Stores the two runs, and the cause with each run that fails by it. Returns nullopt if a snapshot misled the search.
-  std::optional<ExitStatus> Conclude(const Bisector& bisector, const RunConfig& config, const Recorded& recorded,
+  // Stores the failing run and the passing one. Returns nullopt if a snapshot misled the search.
+  std::optional<ExitStatus> Conclude(const Bisector& bisector, const RunConfig& config, const std::string& given,
                                      const Trials& trials) {
-    const std::optional<RunPair>& pair = bisector.runs();
+    const std::optional<RunWithoutItem>& without = bisector.passing();
     const std::optional<Shrinker>& shrinker = bisector.shrinker();
-    Cause cause = bisector.cause();
-    // The files of a run that does something else today say nothing about this cause.
-    const std::string given = recorded.record.result.digest == bisector.digest() ? recorded.store : "";
-    if (!pair.has_value() && !bisector.certain().has_value() && bisector.bounds().empty()) {
+    if (!without.has_value() && !bisector.certain().has_value() && bisector.bounds().empty()) {
       const bool has_begun = bisector.failure().operations > 0;
       console_.Print(has_begun ? "Found no cause.\n" : "The run fails before its first operation.\n");
-      Keep(cause, given);
+      Keep(bisector.cause(), given);
       return ExitStatus::kUnknown;
     }
-    const bool is_cut = pair.has_value() && pair->cut_short;
-    const bool is_given = !shrinker.has_value() && !is_cut && !given.empty();
-    const RunConfig own = shrinker.has_value() ? shrinker->Result() : is_cut ? pair->failing : config;
-    // The search may have tried the failing run only with a shorter time limit, so its digests can be new.
+    const bool is_given = !shrinker.has_value() && !given.empty();
+    const RunConfig own = shrinker.has_value() ? shrinker->Result() : config;
+    // The shrinker may have tried the failing run only without its end, so its digests can be new.
     const auto still_fails = [&](const RunSummary& run) {
       return run.valid == Validity::kInvalid || trials.IsConfirmedBy(run);
     };
     const auto is_as_tried = [&](const RunSummary& run) { return trials.IsConfirmedBy(run); };
     const absl::StatusOr<std::string> failing = is_given ? given : Store(own, still_fails);
-    const absl::StatusOr<std::string> passing = failing.ok() && pair ? Store(pair->passing, is_as_tried) : failing;
+    const absl::StatusOr<std::string> passing = failing.ok() && without ? Store(without->config, is_as_tried) : failing;
     if (absl::IsAborted(passing.status())) return std::nullopt;
-    if (passing.ok() && cause.blame.has_value()) cause.passing_run = *passing;
-    const bool explains_given = Keep(cause, given) && !cause.is_elsewhere && !shrinker.has_value();
+    Keep(bisector.cause(), given);
     if (!passing.ok()) {
       console_.Complain(passing.status());
       return ExitStatus::kValid;
     }
-    if (is_cut) cause.cut_short.reset();
-    cause.is_elsewhere = false;
-    if (!is_given && !shrinker.has_value()) Keep(cause, *failing);
+    if (!is_given && !shrinker.has_value()) Keep(bisector.cause(), *failing);
     if (shrinker.has_value()) WriteTestedItems(*failing, *shrinker).IgnoreError();
     if (IsReduced(own)) PrintItems(bisector, *failing);
     failing_run_ = *failing;
     if (!is_given) console_.Print(Concat("Failing run: ", ShellWord(*failing), "\n"));
-    if (pair.has_value()) {
+    if (without.has_value()) {
       passing_run_ = *passing;
-      if (!pair->item.empty()) decision_ = pair->item;
-      const bool is_clean = !cause.blame.has_value() || !cause.blame->others_remain;
-      console_.PrintLines(Concat(is_clean ? "Passing run" : "Run without this failure",
-                                 pair->item.empty() ? "" : " without ", pair->item, ": ", ShellWord(*passing),
-                                 "\n\nCompare: ", ProgramName(), " diff ", ShellWord(*failing), " ",
-                                 ShellWord(*passing), "\n"));
+      decision_ = without->item;
+      console_.PrintLines(Concat("Passing run without ", without->item, ": ", ShellWord(*passing), "\n\nCompare: ",
+                                 ProgramName(), " diff ", ShellWord(*failing), " ", ShellWord(*passing), "\n"));
     }
-    console_.Print(Concat("Explain: ", ProgramName(), " explain ", ShellWord(explains_given ? given : *failing), "\n"));
+    console_.Print(Concat("Explain: ", ProgramName(), " explain ", ShellWord(*failing), "\n"));
     return ExitStatus::kValid;
   }
 
-  // Whether there was something to write, and it is written.
-  bool Keep(const Cause& cause, const std::string& directory) const {
-    if (directory.empty() || (InWords(cause).label.empty() && cause.faults.empty())) return false;
-    const absl::Status written = WriteCause(directory, cause);
-    if (!written.ok()) console_.Complain(written);
-    return written.ok();
+  // A search that had time for no fault leaves the stored answer alone.
+  void Keep(const Cause& cause, const std::string& directory) const {
+    if (directory.empty() || NeededFaultsInWords(cause).empty()) return;
+    if (const absl::Status written = WriteCause(directory, cause); !written.ok()) console_.Complain(written);
   }
 
   // The error is "aborted" if the result is not the expected one.
@@ -352,13 +303,14 @@ const Subcommand<BisectOptions> kBisectCommand(
     {.name = "bisect",
      .words = "[DIR|FILE] [--commits [GOOD..BAD]]",
      .summary = "Find out why a run failed, or which commit made it fail",
-     .about = "Reruns the stored run DIR (default: store/latest) or the seed file FILE to find the faults that the "
-              "failure needs, and its root cause. For a shrunk run, it also finds the threshold or window of each "
-              "operation, fault and delay, and the moment after which the failure is certain. It shrinks a run for "
-              "which it has no other answer. Exits with 0 if it has an answer, otherwise with 2.\n\n"
-              "With --commits, it finds the git commit that introduced the failure. It builds and replays each commit "
-              "in a temporary copy of the checkout, and adds the test if the commit lacks it. Without GOOD, it steps "
-              "back until the failure is gone. This search has no time limit unless you give --time-budget.",
+     .about =
+         "Reruns the stored run DIR (default: store/latest) or the seed file FILE to find the faults that the "
+         "failure needs, and the window of time in which the last one must begin. For a shrunk run, it also finds "
+         "the threshold or window of each operation, fault and delay, and the moment after which the failure is "
+         "certain. It shrinks a run that needs no single fault. Exits with 0 if it has an answer, otherwise with 2.\n\n"
+         "With --commits, it finds the git commit that introduced the failure. It builds and replays each commit "
+         "in a temporary copy of the checkout, and adds the test if the commit lacks it. Without GOOD, it steps "
+         "back until the failure is gone. This search has no time limit unless you give --time-budget.",
      .example = "gyre shrink; gyre bisect\n"
                 "gyre bisect seeds/lost.json --commits\n"
                 "gyre bisect seeds/lost.json --commits v1.0..HEAD --prepare make",

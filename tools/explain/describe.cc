@@ -34,8 +34,8 @@ void AddCauseFromJournal(const RunConfig& config, const std::string& directory, 
   if (anomaly.kind == "no-success" && has_finding) return;
   const absl::StatusOr<std::unique_ptr<Trace>> trace = ReadTrace(Concat(directory, "/", kJournalFile));
   if (!trace.ok()) return;
-  const Cause cause = FindDeliveryGap(anomaly, config, result->simulation.history, **trace);
-  if (cause.gap.has_value()) anomaly.witness.Set("why", InWords(cause).why);
+  const std::optional<DeliveryGap> gap = FindDeliveryGap(anomaly, config, result->simulation.history, **trace);
+  if (gap.has_value()) anomaly.witness.Set("why", InWords(*gap));
 }
 
 Json AnomaliesJson(const RunResult& result, const CheckOptions& options) {
@@ -151,19 +151,6 @@ absl::StatusOr<RunResult> RunAndDescribe(const RunConfig& config, const RunSurro
   if (!result.ok()) return result;
   Describe(WithCreatedNodes(WithInjectedFaults(config, result->simulation), *result), surroundings.directory, &*result);
   return result;
-}
-
-FailureLocation LocateFailure(const RunConfig& config, const RunResult& result, const Anomaly* anomaly) {
-  FailureLocation location;
-  if (anomaly != nullptr) {
-    const Story story = TellAnomaly(*anomaly, "", Evidence(config, result.simulation.history, nullptr, ""));
-    location = {story.subject,
-                {story.operations.begin(), story.operations.end()},
-                story.moments.empty() ? Instant::Max() : story.moments.back().time,
-                story.headline.text};
-  }
-  if (location.headline.empty()) location.headline = EscapeForTerminal(LineOfFirstProblem(config, result));
-  return location;
 }
 
 }  // namespace gyre

@@ -5,7 +5,6 @@
 
 #include "absl/status/statusor.h"
 #include "tools/run/run.h"
-#include "tools/search/trial.h"
 
 namespace gyre {
 
@@ -15,8 +14,5 @@ void Describe(const RunConfig& config, const std::string& directory, RunResult* 
 
 // Run, then Describe.
 absl::StatusOr<RunResult> RunAndDescribe(const RunConfig& config, const RunSurroundings& surroundings);
-
-// The FailureLocator of `gyre bisect`: the search targets the operations that the failure's story shows.
-FailureLocation LocateFailure(const RunConfig& config, const RunResult& result, const Anomaly* anomaly);
 
 }  // namespace gyre

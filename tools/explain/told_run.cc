@@ -12,11 +12,11 @@
 #include "sim/base/file.h"
 #include "sim/history/history_files.h"
 #include "tools/base/console.h"
-#include "tools/explain/story/cause_story.h"
 #include "tools/explain/story/damage.h"
 #include "tools/explain/story/fault_context.h"
 #include "tools/explain/story/fault_moments.h"
 #include "tools/explain/story/items.h"
+#include "tools/explain/story/pause_story.h"
 #include "tools/explain/story/request_story.h"
 #include "tools/explain/story/stack_story.h"
 #include "tools/explain/story/statements.h"
@@ -38,7 +38,7 @@ constexpr size_t kMostStories = 20;
 constexpr char kShrunkFile[] = "/shrunk";
 constexpr char kStoryFile[] = "/story.json";
 // That file is a cache. Raise this with each change of story_json.cc that the page relies on.
-constexpr int kStoryVersion = 1;
+constexpr int kStoryVersion = 2;
 
 std::string TextIn(const Json& json, std::string_view member) {
   const Json* value = json.Find(member);
@@ -70,34 +70,26 @@ RunFinding FindingIn(Json json) {
 }
 
 // From cause.json or pauses.json. NotFound: nobody has looked for one.
-absl::StatusOr<Cause> ReadCause(const std::string& directory, const RunConfig* config = nullptr) {
-  const bool has_pauses = config != nullptr && Exists(Concat(directory, "/", kPausesFile));
+absl::StatusOr<Cause> ReadCause(const std::string& directory, const RunConfig& config) {
+  const bool has_pauses = Exists(Concat(directory, "/", kPausesFile));
   const std::string path = Concat(directory, "/", has_pauses ? kPausesFile : kCauseFile);
   const absl::StatusOr<std::string> text = ReadFile(path);
   if (!text.ok()) return text.status();
   const absl::StatusOr<Json> json = ParseJson(*text);
   absl::StatusOr<Cause> cause = !json.ok()   ? json.status()
-                                : has_pauses ? PausesFromJson(*json, EmptyPauseCause(*config))
+                                : has_pauses ? PausesFromJson(*json, EmptyPauseCause(config))
                                              : CauseFromJson(*json);
   if (cause.ok()) return cause;
   return absl::DataLossError(
       Concat(path, " cannot be read: ", cause.status().message(), "; remove it, or run `gyre bisect` again"));
 }
 
-// The failure that has an explanation is the easiest to read, so it comes first.
-void PutCauseFirst(const Cause& cause, ToldRun* told) {
-  std::vector<Story>& stories = told->stories;
-  if (stories.empty()) return;
-  if (cause.pauses.has_value()) return AddCause(cause, *told->evidence, stories.data());
-  if (stories[0].kind != cause.anomaly) return;
-  const auto rank = [&](const Story& story) {
-    const bool is_other = story.kind != cause.anomaly || story.subject != cause.subject || story.moments.empty();
-    return is_other ? Instant::Max() : story.moments.back().time;
-  };
-  const auto first = std::min_element(stories.begin(), stories.end(),
-                                      [&](const Story& a, const Story& b) { return rank(a) < rank(b); });
-  std::rotate(stories.begin(), first, first + 1);
-  AddCause(cause, *told->evidence, stories.data());
+void AddCause(const Cause& cause, Story* story) {
+  if (!cause.pauses.has_value() && story->kind != cause.anomaly) return;
+  story->cause = cause;
+  if (cause.pauses.has_value()) AddPauses(*cause.pauses, story);
+  if (cause.stored_answer.empty()) return;
+  story->stacks.push_back({"The pattern search of an earlier release stored this answer:", cause.stored_answer, true});
 }
 
 // The requests file is optional.
@@ -119,7 +111,7 @@ bool IsUsersOwn(const Story& story) {
 // start. With many losses, none stands out.
 void AddLostWrites(const std::vector<RunFinding>& findings, Story* story) {
   constexpr size_t kMaxLosses = 2;
-  if (story->moments.empty() || (story->cause.has_value() && story->cause->blame.has_value())) return;
+  if (story->moments.empty()) return;
   std::vector<Moment> losses;
   for (const RunFinding& finding : findings) {
     const bool is_flip = finding.facts.Find("bit") != nullptr;  // its sentence names the node last
@@ -262,9 +254,9 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
                          facts != nullptr ? *facts : Said(summary.text)};
     stories.insert(stories.begin(), TellFinding(end, *told->evidence));
   }
-  absl::StatusOr<Cause> cause = ReadCause(directory, &told->record.config);
+  absl::StatusOr<Cause> cause = ReadCause(directory, told->record.config);
   if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
-  if (cause.ok()) PutCauseFirst(*cause, told.get());
+  if (cause.ok() && !stories.empty()) AddCause(*cause, stories.data());
   if (summary.failure.symptom.empty()) std::stable_partition(stories.begin(), stories.end(), IsUsersOwn);
   if (absl::Status status = AddEvidence(directory, findings, told.get()); !status.ok()) return status;
   return told;
@@ -309,21 +301,8 @@ absl::Status WritePauses(const std::string& directory, const PauseCause& cause) 
   return written.ok() ? UpdateStories(directory) : written;
 }
 
-absl::Status WriteCause(const std::string& directory, Cause cause) {
-  const absl::StatusOr<Cause> known = ReadCause(directory);
-  if (known.ok() && known->blame.has_value() && !cause.blame.has_value()) return absl::OkStatus();
-  const auto write = [&] { return WriteFileAtomically(Concat(directory, "/", kCauseFile), ToJson(cause).Dump()); };
-  absl::Status written = write();
-  if (written.ok() && !cause.passing_run.empty()) {
-    const absl::StatusOr<std::unique_ptr<ToldRun>> failing = TellRun(directory);
-    const absl::StatusOr<std::unique_ptr<ToldRun>> passing = TellRun(cause.passing_run);
-    for (size_t i = 0; failing.ok() && passing.ok() && i < (*failing)->stories.size(); ++i) {
-      if (!(*failing)->stories[i].cause.has_value()) continue;
-      const Evidence& other = *(*passing)->evidence;
-      cause.passing_picture = ToJson(PassingStory((*failing)->stories[i], *(*failing)->evidence, other), other);
-      written = write();
-    }
-  }
+absl::Status WriteCause(const std::string& directory, const Cause& cause) {
+  const absl::Status written = WriteFileAtomically(Concat(directory, "/", kCauseFile), ToJson(cause).Dump());
   return written.ok() ? UpdateStories(directory) : written;
 }
 

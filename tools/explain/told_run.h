@@ -39,9 +39,8 @@ absl::Status WriteStories(const std::string& directory);
 // Writes it again, if the run has one.
 absl::Status UpdateStories(const std::string& directory);
 
-// Writes the cause.json of the run in `directory`, with a picture of the run that passes. A cause that was named before
-// is not replaced by a mere moment, as a search that was cut short finds one.
-absl::Status WriteCause(const std::string& directory, Cause cause);
+// Writes the cause.json of the run in `directory`.
+absl::Status WriteCause(const std::string& directory, const Cause& cause);
 // The same for the pauses that the run needs.
 absl::Status WritePauses(const std::string& directory, const PauseCause& cause);
 // Records which items of its best run the shrinker has tried to remove. `directory` has that run.

@@ -222,7 +222,7 @@ struct RunConfig {
                                              .takes = "FIGURE=N",
                                              .help = "Limit msgs-per-op, median-stable-latency or max-stable-latency "
                                                      "(repeatable)",
-                                             .page = HelpPage::kWorkloads,
+                                             .page = HelpPage::kSweeps,
                                              .form = ListForm::kRepeated,
                                              .check = CheckFigureLimit,
                                              .is_safe = true,

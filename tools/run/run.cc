@@ -41,7 +41,6 @@
 #include "tools/run/thread_schedule.h"
 #include "tools/run/upgrade.h"
 #include "tools/run/workload_program.h"
-#include "tools/trace/recorder.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -442,13 +441,6 @@ absl::Status ProvideWorkloadProgram(const RunConfig& config, RunSurroundings* su
 }
 
 }  // namespace
-
-void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings) {
-  surroundings->recorded = [=](const JournalRecord& record) { recorder->Record(record); };
-  surroundings->logged = [=](size_t node, Instant time, std::string_view bytes) { recorder->Log(node, time, bytes); };
-  surroundings->sent = [=](const Message& message, const Roster&) { recorder->Sending(message.id); };
-  surroundings->decided = [=](const Decision& decision) { recorder->Decide(decision); };
-}
 
 // The comparison is a separate simulation, so that a start that does not match never reaches the run's callbacks.
 bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings) {

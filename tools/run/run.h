@@ -18,7 +18,6 @@ namespace gyre {
 
 class Host;
 class ThreadDriver;
-class TraceRecorder;
 class WorkloadProgram;
 struct LineReport;
 struct SavedStart;
@@ -49,7 +48,7 @@ struct RunSurroundings {
   // For searches: each decision that is not the default, and before those of a message the message.
   std::function<void(const Decision&)> decided;
   std::function<void(const Message& message, const Roster& roster)> sent;
-  // For the search for a cause: each record of the journal, and the bytes that nodes write to stderr.
+  // Each record of the journal, and the bytes that nodes write to stderr.
   std::function<void(const JournalRecord&)> recorded;
   std::function<void(size_t node, Instant time, std::string_view bytes)> logged;
   // Gets what threads do around each pause. It slows the run down, and a program could notice its single steps.
@@ -79,9 +78,6 @@ struct RunSurroundings {
   SavedStart* save_start = nullptr;
   SavedStart* saved_start = nullptr;
 };
-
-// Sets the listeners of `surroundings`. The recorder must outlive the run.
-void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings);
 
 // What checkers are told of the run beside its history.
 CheckOptions CheckOptionsOf(const RunConfig& config);

@@ -22,6 +22,14 @@ struct ItemBounds {
   bool has_high = false;
 };
 
+// Reruns with new random timing from `from` on may pass, and those from `to` on fail.
+struct TurningPoint {
+  Instant from;
+  Instant to;
+  Share fail_before;
+  Share fail_after;
+};
+
 // In the order of time. Items are missing if time runs out. `run` is the failing run of `config`.
 std::vector<ItemBounds> FindItemBounds(const RunConfig& config, const Trial& run, Trials* trials);
 

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "checkers/serial/trial.h"
-#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/input_watch.h"
 #include "sim/history/history_files.h"
@@ -15,7 +14,6 @@
 #include "tools/run/workload_program.h"
 #include "tools/search/sweep/doublecheck.h"
 #include "tools/search/sweep/line_coverage.h"
-#include "tools/trace/recorder.h"
 
 namespace gyre {
 namespace {
@@ -49,13 +47,6 @@ class DecisionLog {
   std::vector<TakenDecision> taken_;
 };
 
-Json ObjectOf(const Anomaly& anomaly) {
-  for (const char* name : {"element", "key"}) {
-    if (const Json* object = anomaly.witness.Find(name)) return Json::ObjectOf({{name, *object}});
-  }
-  return Json::ObjectOf({{"kind", anomaly.kind}});
-}
-
 Json ListOf(const std::vector<int64_t>& numbers) { return Json::Array(numbers.begin(), numbers.end()); }
 
 std::vector<int64_t> NumbersIn(const Json& list) {
@@ -64,28 +55,19 @@ std::vector<int64_t> NumbersIn(const Json& list) {
   return numbers;
 }
 
-Json DetailsOf(const RunConfig& config, const RunResult& result, FailureLocator locate, const DecisionLog& log) {
+Json DetailsOf(const RunConfig& config, const RunResult& result, const DecisionLog& log) {
   const FirstProblem problem = FirstProblemOf(result);
-  const Anomaly* earliest = problem.anomaly == nullptr ? nullptr : EarliestOf(result.anomalies, problem.anomaly->kind);
   const Witness witness = WitnessOf(result);
-  FailureLocation first = locate == nullptr ? FailureLocation() : locate(config, result, earliest);
-  if (earliest == nullptr) {
-    first = {problem.finding == nullptr ? "" : problem.finding->node, {}, witness.shown, first.headline};
-  }
-  const Json real = result.real_history ? PrintHistory(*result.real_history, HistoryFormat::kJsonLines) : Json();
   const Json script = result.script ? WriteScript(WithRecordedScript(config, result)) : Json();
-  return Json::ObjectOf({{"decisions", log.ToJson()},
-                         {"tape", ToJson(log.tape())},
-                         {"script", script},
-                         {"main_phase", result.main_phase.ns()},
-                         {"history", PrintHistory(result.simulation.history, HistoryFormat::kJsonLines)},
-                         {"real_history", real},
-                         {"main_start", result.simulation.main_start.ns()},
-                         {"witness", Json::Array{ListOf(witness.operations), witness.shown.ns()}},
-                         {"needs_final_phase", earliest != nullptr && !IsCertainAnomaly(earliest->kind)},
-                         {"earliest_witness", ListOf(NamedOperations(earliest ? earliest->witness : Json()))},
-                         {"first", Json::Array{first.subject, ListOf(first.operations), first.shown.ns(),
-                                               first.headline, earliest ? ObjectOf(*earliest) : Json()}}});
+  return Json::ObjectOf(
+      {{"decisions", log.ToJson()},
+       {"tape", ToJson(log.tape())},
+       {"script", script},
+       {"main_phase", result.main_phase.ns()},
+       {"history", PrintHistory(result.simulation.history, HistoryFormat::kJsonLines)},
+       {"main_start", result.simulation.main_start.ns()},
+       {"witness", Json::Array{ListOf(witness.operations), witness.shown.ns()}},
+       {"needs_final_phase", problem.anomaly != nullptr && !IsCertainAnomaly(problem.anomaly->kind)}});
 }
 
 absl::Status ParseDetails(const Json& json, const RunConfig& config, Trial* trial) {
@@ -93,12 +75,7 @@ absl::Status ParseDetails(const Json& json, const RunConfig& config, Trial* tria
   if (const std::string& text = json.Find("history")->AsString(); !text.empty()) {
     absl::StatusOr<History> history = ParseHistory(text, HistoryFormat::kJsonLines);
     if (!history.ok()) return history.status();
-    trial->real_history = trial->history = std::make_shared<const History>(*std::move(history));
-    if (const Json* real = json.Find("real_history"); real->is_string()) {
-      history = ParseHistory(real->AsString(), HistoryFormat::kJsonLines);
-      if (!history.ok()) return history.status();
-      trial->real_history = std::make_shared<const History>(*std::move(history));
-    }
+    trial->history = std::make_shared<const History>(*std::move(history));
     operations = OperationsIn(*trial->history, CheckOptionsOf(config));
     // The operations inside a trial of the serial checker have no decisions.
     std::erase_if(operations, [&](const Operation& op) {
@@ -115,13 +92,10 @@ absl::Status ParseDetails(const Json& json, const RunConfig& config, Trial* tria
     if (invokes && next < operations.size()) trial->decisions.back().operation = std::move(operations[next++]);
   }
   const Json::Array& witness = json.Find("witness")->AsArray();
-  const Json::Array& first = json.Find("first")->AsArray();
   trial->has_details = true;
   trial->main_start = Instant(json.Find("main_start")->AsInt());
   trial->witness = {NumbersIn(witness[0]), Instant(witness[1].AsInt())};
   trial->needs_final_phase = json.Find("needs_final_phase")->AsBool();
-  trial->earliest_witness = NumbersIn(*json.Find("earliest_witness"));
-  trial->first = {{first[0].AsString(), NumbersIn(first[1]), Instant(first[2].AsInt()), first[3].AsString()}, first[4]};
   trial->tape = std::make_shared<DelayTape>(TapeFromJson(*json.Find("tape")));
   if (json.Find("script")->is_null()) return absl::OkStatus();
   RunResult recorded;
@@ -168,11 +142,8 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   surroundings.needs_manifest = false;
   surroundings.records_script = request.wants_script;
   surroundings.command = ShellCommand(config);
-  CHECK(!request.report || !request.wants_details);
   DecisionLog log;
   if (request.wants_details) log.Listen(&surroundings);
-  TraceRecorder recorder;
-  if (request.report) RecordWith(&recorder, &surroundings);
   Json report;
   timespec start = {};
   clock_gettime(CLOCK_REALTIME, &start);
@@ -191,8 +162,6 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
     return Json::ObjectOf({{field, std::string(result.status().message())}}).Dump();
   }
   if (request.describe != nullptr) request.describe(config, "", &*result);
-  Json::Array objects;
-  for (const Anomaly& anomaly : result->anomalies) objects.push_back(ObjectOf(anomaly));
   MarkWantedText(request.wanted_text, &*result);
   RunSummary summary = Summarize(config, *result);
   // `gyre run` adds up the labels and assertions of its seeds. No search needs the rest.
@@ -207,10 +176,9 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
                          {"events", result->simulation.events},
                          {"is_expensive", CostOf(*result) == RunCost::kExpensive},
                          {"has_unknown_outcome", std::ranges::any_of(result->simulation.history.ops(), is_unknown)},
-                         {"objects", std::move(objects)},
                          {"lines", request.lines == nullptr ? Json() : NewLines(*request.lines, lines)},
-                         {"report", request.report ? request.report(recorder.Take()) : std::move(report)},
-                         {"details", has_details ? DetailsOf(config, *result, request.locate, log) : Json()}})
+                         {"report", std::move(report)},
+                         {"details", has_details ? DetailsOf(config, *result, log) : Json()}})
       .Dump();
 }
 
@@ -230,7 +198,6 @@ absl::StatusOr<Trial> ParseTrial(const std::string& reply, const RunConfig& conf
   trial.events = json->Find("events")->AsUint();
   trial.is_expensive = json->Find("is_expensive")->AsBool();
   trial.has_unknown_outcome = json->Find("has_unknown_outcome")->AsBool();
-  trial.objects = json->Find("objects")->AsArray();
   trial.report = json->Take("report");
   if (!json->Find("lines")->is_null()) MergeLines(*json->Find("lines"), lines);
   const Json& details = *json->Find("details");
@@ -239,19 +206,6 @@ absl::StatusOr<Trial> ParseTrial(const std::string& reply, const RunConfig& conf
     return status;
   }
   return trial;
-}
-
-const Anomaly* EarliestOf(const std::vector<Anomaly>& anomalies, const std::string& kind) {
-  const auto end = [](const Anomaly& anomaly) {
-    if (anomaly.witness.Find("events") != nullptr) return int64_t{-1};  // such an anomaly names the run
-    const std::vector<int64_t> named = NamedOperations(anomaly.witness);
-    return named.empty() ? INT64_MAX : named.back();
-  };
-  const Anomaly* earliest = nullptr;
-  for (const Anomaly& anomaly : anomalies) {
-    if (anomaly.kind == kind && (earliest == nullptr || end(anomaly) < end(*earliest))) earliest = &anomaly;
-  }
-  return earliest;
 }
 
 }  // namespace gyre

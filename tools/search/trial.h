@@ -13,7 +13,6 @@
 #include "tools/run/run.h"
 #include "tools/search/failure_gate.h"
 #include "tools/trace/operation.h"
-#include "tools/trace/trace.h"
 
 namespace gyre {
 
@@ -32,22 +31,8 @@ inline int64_t AnsweredAt(const TakenDecision& taken) {
   return taken.operation && taken.operation->end != OpType::kInfo ? taken.operation->to.ns() : -1;
 }
 
-// Where a failure shows.
-struct FailureLocation {
-  std::string subject = {};              // "key 3"
-  std::vector<int64_t> operations = {};  // positions of their invocations; none for a finding
-  Instant shown = Instant::Max();
-  std::string headline = {};  // only passed on to the report
-};
-// Called in the child process. `anomaly` is nullptr if the run fails by a finding.
-using FailureLocator = FailureLocation (*)(const RunConfig& config, const RunResult& result, const Anomaly* anomaly);
 // `directory` has the run's files, or is empty.
 using Describer = void (*)(const RunConfig& config, const std::string& directory, RunResult* result);
-
-// The earliest failure of the kind that makes a run invalid.
-struct FirstFailure : FailureLocation {
-  Json object;  // {"key": 3}, {"element": 7}, or else {"kind": "G1a"}; null for a finding
-};
 
 // The anomaly with the fewest operations among those of the run's kind, or else the finding that makes the run invalid.
 struct Witness {
@@ -58,8 +43,7 @@ Witness WitnessOf(const RunResult& result);
 
 struct Trial {
   RunSummary summary;
-  Json::Array objects;  // of all anomalies, as FirstFailure::object
-  Json report;          // of TrialRequest::report
+  Json report;  // of TrialRequest::run
   bool is_restored = false;
   uint64_t events = 0;
   bool is_expensive = false;  // by CostOf, which does not depend on the machine
@@ -67,15 +51,12 @@ struct Trial {
   // The rest is set only if the request asked for details.
   bool has_details = false;
   std::shared_ptr<const History> history;
-  std::shared_ptr<const History> real_history;  // with its secrets, for a checker
   std::vector<TakenDecision> decisions;         // in order
   Instant main_start;
   std::shared_ptr<const DelayTape> tape;
   std::shared_ptr<const RunConfig> scripted;  // as from WithRecordedScript, if the request asked for it
   Witness witness;
-  bool needs_final_phase = false;         // later operations might cure the failure, as with a lost element
-  std::vector<int64_t> earliest_witness;  // the positions that the witness of the earliest anomaly names
-  FirstFailure first;                     // needs a locator
+  bool needs_final_phase = false;  // later operations might cure the failure, as with a lost element
 };
 
 // Replaces Run in the child process. `report` becomes Trial::report.
@@ -86,10 +67,8 @@ using TrialRunner = std::function<absl::StatusOr<RunResult>(size_t number, const
 struct TrialRequest {
   bool wants_details = false;
   bool wants_script = false;
-  const FailureGate* only_for = nullptr;  // details of other runs are not wanted
-  FailureLocator locate = nullptr;
+  const FailureGate* only_for = nullptr;                 // details of other runs are not wanted
   Describer describe = nullptr;                          // gives the summary its `text` and `leak`
-  std::function<Json(Trace recorded)> report = nullptr;  // REQUIRES: !wants_details
   const LineReport* lines = nullptr;                     // the reply has the lines that are new
   std::string_view wanted_text = {};                     // for MarkWantedText; Trials sets it
   TrialRunner run = nullptr;
@@ -102,8 +81,5 @@ void MarkWantedText(std::string_view text, RunResult* result);
 std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, const TrialRequest& request);
 // `lines` gets the new lines, if the request asked for them.
 absl::StatusOr<Trial> ParseTrial(const std::string& reply, const RunConfig& config, LineReport* lines);
-
-// The anomaly of that kind whose witness ends first, or nullptr.
-const Anomaly* EarliestOf(const std::vector<Anomaly>& anomalies, const std::string& kind);
 
 }  // namespace gyre

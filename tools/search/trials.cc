@@ -101,7 +101,7 @@ std::unique_ptr<WorkloadProgram> Trials::TakeProgram(const RunConfig& config, co
 
 const Trial* Trials::Cached(const std::string& key, const TrialRequest& request) const {
   const auto found = cache_.find(key);
-  if (found == cache_.end() || request.report || request.run) return nullptr;
+  if (found == cache_.end() || request.run) return nullptr;
   const Trial& trial = found->second;
   const bool needs_details = request.wants_details && (!request.only_for || request.only_for->IsIn(trial.summary));
   return needs_details && !trial.has_details ? nullptr : &trial;
@@ -264,13 +264,9 @@ absl::StatusOr<Trial> Trials::RunOne(const RunConfig& config, TrialRequest reque
   return absl::DeadlineExceededError("The time budget ran out.");
 }
 
-absl::StatusOr<Trial> Trials::Once(const RunConfig& config, FailureLocator locate) {
-  return RunOne(config, {.locate = locate}, false);
-}
+absl::StatusOr<Trial> Trials::Once(const RunConfig& config) { return RunOne(config, {}, false); }
 
-absl::StatusOr<Trial> Trials::Required(const RunConfig& config, FailureLocator locate) {
-  return RunOne(config, {.locate = locate}, true);
-}
+absl::StatusOr<Trial> Trials::Required(const RunConfig& config) { return RunOne(config, {}, true); }
 
 absl::StatusOr<Trial> Trials::RequiredWithScript(const RunConfig& config) {
   return RunOne(config, {.wants_script = true}, true);
@@ -285,9 +281,9 @@ std::optional<size_t> Trials::First(size_t count, Make make, absl::FunctionRef<b
   return first;
 }
 
-std::vector<Trials::Numbered> Trials::All(size_t count, Make make, const std::function<Json(Trace recorded)>& report) {
+std::vector<Trials::Numbered> Trials::All(size_t count, Make make) {
   std::vector<Numbered> runs;
-  RunEach(count, make, {.describe = describe, .report = report}, [&](size_t number, const Trial& trial) {
+  RunEach(count, make, {.describe = describe}, [&](size_t number, const Trial& trial) {
     runs.push_back({number, trial});
     return false;
   });

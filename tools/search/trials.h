@@ -66,17 +66,17 @@ class Trials {
 
   // One run with its details. It saves a new snapshot if the run starts differently. An error is the machine's, or
   // says that time has run out.
-  absl::StatusOr<Trial> Once(const RunConfig& config, FailureLocator locate = nullptr);
+  absl::StatusOr<Trial> Once(const RunConfig& config);
   // The same for a run without which the search has no result. It ignores the deadline.
-  absl::StatusOr<Trial> Required(const RunConfig& config, FailureLocator locate = nullptr);
+  absl::StatusOr<Trial> Required(const RunConfig& config);
   // The same, and the trial has the run's script.
   absl::StatusOr<Trial> RequiredWithScript(const RunConfig& config);
   // One run in this process, so that `surroundings` can observe it. Returns nullptr if the run has no result.
   const Trial* RunHere(const RunConfig& config, const RunSurroundings& surroundings);
   // The first of `count` candidates that `wanted` accepts.
   std::optional<size_t> First(size_t count, Make make, absl::FunctionRef<bool(const Trial& trial)> wanted);
-  // The results of all candidates, or fewer if time runs out. `report` is called in the child process.
-  std::vector<Numbered> All(size_t count, Make make, const std::function<Json(Trace recorded)>& report = nullptr);
+  // The results of all candidates, or fewer if time runs out.
+  std::vector<Numbered> All(size_t count, Make make);
   // The base of all the above. Results come in any order. `receive` returns whether later candidates are not needed.
   using Receiver = absl::FunctionRef<bool(size_t number, const Trial& trial)>;
   void RunEach(size_t count, Make make, const TrialRequest& request, Receiver receive, bool is_required = false);

@@ -74,13 +74,6 @@ absl::StatusOr<std::unique_ptr<Trace>> ReadTrace(const std::string& path, TraceP
   return trace;
 }
 
-EventId Trace::RequestOf(const std::string& operation) const {
-  for (EventId id = 0; id < size(); ++id) {
-    if (events[id].operation == operation) return id;
-  }
-  return kNoEvent;
-}
-
 size_t Trace::FirstUnderWay(int64_t from) const {
   // The blocks' latest ends never decrease.
   const auto block = std::lower_bound(latest_ends.begin(), latest_ends.end(), from);

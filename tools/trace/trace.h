@@ -1,9 +1,6 @@
-// Trace: a finished run as linked messages and events. Stories, plots, the page and the search for a cause all use it,
-// so they agree on what followed from what. It is built once (linker.h) and then only read, by any thread.
-//
-// A trace has two levels of detail. ReadTrace gives messages without bodies, and the events that are not about
-// messages: that fits runs of millions of messages. Linked (recorder.h) also gives every send, delivery and log line as
-// an event.
+// Trace: a finished run as linked messages, and the events that are not about messages. Stories, plots and the page all
+// use it, so they agree on what followed from what. Messages have no bodies, so that millions of them fit. It is built
+// once (linker.h) and then only read, by any thread.
 #pragma once
 
 #include <atomic>
@@ -14,8 +11,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "sim/base/json.h"
 #include "sim/history/journal.h"
-#include "tools/trace/fields.h"
 
 namespace gyre {
 
@@ -26,7 +23,6 @@ inline constexpr uint32_t kNoEndpoint = UINT32_MAX;
 
 // An index into Trace::events.
 using EventId = uint32_t;
-inline constexpr EventId kNoEvent = UINT32_MAX;
 
 // One message, or one packet between the nodes' TCP and UDP sockets. A duplicated message ends with its first delivery.
 // TCP's acknowledgements are left out: no program sent them.
@@ -56,55 +52,21 @@ struct TraceEndpoint {
 };
 
 struct TraceEvent {
-  enum class Kind : uint8_t {
-    kSend,
-    kPacket,
-    kReceive,
-    kDrop,
-    kLog,
-    kStart,
-    kDeath,
-    kFinding,
-    kFault,
-    kDecision,
-    kHold,
-    kPhase
-  };
+  enum class Kind : uint8_t { kSend, kPacket, kReceive, kDrop, kStart, kDeath, kFinding, kFault, kHold, kPhase };
 
-  // As recorded.
   Kind kind = Kind::kSend;
   Instant time;
   uint32_t node = 0;  // the endpoint at which it happened
   uint32_t peer = 0;  // the other end of a message
   uint64_t message = 0;
-  // A body, a packet's type, the reason for a drop, a log line, how a node ended, a fault as JSON, a phase, or the kind
-  // of a decision.
-  std::string text = {};
-  std::string key = {};    // of a decision; once linked also of a message's fate
-  int64_t value = 0;       // of a decision; a packet's payload in bytes; once linked a message's delay in ns
+  std::string text = {};   // how a node ended, a fault as JSON, or a phase
   std::string facts = {};  // of a finding, as JSON
   uint64_t position = 0;   // of its record, in the file
-
-  // Set by Linked only.
-  Utterance said = {};         // of outputs
-  uint64_t shape = 0;          // hash of type, booleans and the receiver's role; a delivery has that of its message
-  std::string operation = {};  // of a client's request: the key of the decision to invoke it
-  EventId send = kNoEvent;     // of a delivery or a drop
-  EventId end = kNoEvent;      // of a message: its first delivery, or else its drop
-  EventId request = kNoEvent;  // of a message: the one that it answers
-  EventId answer = kNoEvent;   // of a message: the first one that answers it
-  EventId repeats = kNoEvent;  // of a message: the last one with the same content, if it is sent again
-  EventId trigger = kNoEvent;  // the delivery that the node had just read
-  EventId root = kNoEvent;     // the client's request that it followed from
-  bool is_overtaken = false;   // of a delivery: a later message from the same sender arrived first
-
-  bool is_sent() const { return kind == Kind::kSend || kind == Kind::kPacket; }
-  bool is_output() const { return is_sent() || kind == Kind::kLog; }
 };
 
-// In the order of TraceEvent::Kind. cause.json and the page's JSON have these names.
-inline constexpr std::string_view kEventKinds[] = {"send",  "packet",  "receive", "drop",     "log",  "start",
-                                                   "death", "finding", "fault",   "decision", "hold", "phase"};
+// In the order of TraceEvent::Kind. The page's JSON has these names.
+inline constexpr std::string_view kEventKinds[] = {"send",  "packet",  "receive", "drop", "start",
+                                                   "death", "finding", "fault",   "hold", "phase"};
 inline std::string_view ToString(TraceEvent::Kind kind) { return kEventKinds[static_cast<size_t>(kind)]; }
 
 struct Trace {
@@ -128,10 +90,6 @@ struct Trace {
   EventId size() const { return static_cast<EventId>(events.size()); }
   bool IsClient(uint32_t endpoint) const { return endpoints[endpoint].role == NodeRole::kClient; }
   bool IsServer(uint32_t endpoint) const { return endpoints[endpoint].role == NodeRole::kServer; }
-  // REQUIRES: the event is a message, a delivery or a drop.
-  bool IsBetweenNodes(const TraceEvent& event) const { return !IsClient(event.node) && !IsClient(event.peer); }
-  // The request of the operation with that key, or kNoEvent.
-  EventId RequestOf(const std::string& operation) const;
   // Adds the endpoint, or replaces the one that reserved the index for a container.
   void SetEndpoint(uint32_t index, TraceEndpoint endpoint) {
     (index < endpoints.size() ? endpoints[index] : endpoints.emplace_back()) = std::move(endpoint);

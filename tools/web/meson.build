@@ -1,5 +1,5 @@
 page_files = files(
-  'page/address.js', 'page/anomaly.js', 'page/api.js', 'page/cause.js', 'page/cycle.js', 'page/charts.js', 'page/details.js', 'page/diagram.js',
+  'page/address.js', 'page/anomaly.js', 'page/api.js', 'page/cycle.js', 'page/charts.js', 'page/details.js', 'page/diagram.js',
   'page/diagram_draw.js', 'page/dom.js', 'page/gyre.css', 'page/index.html', 'page/list.js', 'page/main.js',
   'page/moment.js', 'page/news.js', 'page/obligations.js',
   'page/picture.js', 'page/picture_lanes.js', 'page/report.js', 'page/run.js', 'page/scale.js', 'page/story.js', 'page/strip.js',

@@ -10,7 +10,6 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/explain/search_text.h"
-#include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/pause_story.h"
 #include "tools/explain/told_run.h"
 #include "tools/run/run_files.h"
@@ -98,9 +97,9 @@ absl::StatusOr<StoredCause> FindPauseCause(const RunConfig& config, const PauseC
 absl::Status PrintPauseCause(const absl::StatusOr<StoredCause>& found, const std::string& store,
                              const Console& console) {
   if (!found.ok()) return found.status();
-  const CauseWords words = InWords(found->cause);
   console.Print(DelaySentence(*found->cause.pauses, "\n"));
-  console.Print(Concat(Painted(Paint::kStrong, words.why, console.colour), "\n", words.evidence, found->warning));
+  console.Print(Concat(Painted(Paint::kStrong, PauseSentence(*found->cause.pauses), console.colour), "\n",
+                       PauseTable(*found->cause.pauses), found->warning));
   if (!found->run.ok()) return found->run.status();
   if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
     const char* const what = HasNode(found->smallest, &NodeTraits::creates_containers) ? "delays" : "pauses";

@@ -42,7 +42,6 @@
 #include "tools/store/migrate.h"
 #include "tools/store/seed_inputs.h"
 #include "tools/store/store.h"
-#include "tools/trace/recorder.h"
 #include "tools/workflow/coverage_file.h"
 #include "tools/workflow/needed_assumptions.h"
 #include "tools/workflow/stored_run.h"

@@ -1,14 +1,12 @@
 #!/usr/bin/env python3
 """Bisecting: what a failure needs; and two runs side by side."""
 
-import os
 import re
 import unittest
 
 import runs
 from golden import Message
 
-ROOT = runs.ROOT
 # It repeats an id if two requests are 100 to 300 ms apart.
 TIMED_IDS = """#!/usr/bin/env -S python3 -S
 import json, sys, time
@@ -32,7 +30,6 @@ class Bisect(runs.RunsTestCase):
         # It fails whatever the nodes say to each other; without the addition there is nothing to count twice.
         self.shrunk("pn-counter", "cpp-pn-counter", "double-counts", runs.CUT)
         done = self.gyre("bisect", "store/latest", "--time-budget", "120", status=0, timeout=200)
-        self.assertNotIn("Why:", done.out)
         self.assertRegex(done.out, r"(?s)\n1\. .* adds .* certain.*\nFind the commit: gyre bisect \S+ --commits\n$")
 
     @runs.long
@@ -45,18 +42,9 @@ class Bisect(runs.RunsTestCase):
         self.assertTrue(100e6 <= bound["min_ns"] <= 115e6 and 260e6 <= bound["max_ns"] <= 300e6, bound)
 
     @runs.wide
-    def test_the_cause_of_a_shrunk_run(self):
-        for workload, program, bug, why in (
-                ("broadcast", "cpp-broadcast-flood", None, Message("why-sent-broadcast-message")),
-                ("lin-kv", "cpp-lin-kv-proxy", "reads-seq-kv", Message("why-seq-kv-answered"))):
-            with self.subTest(program):
-                self.shrunk(workload, program, bug, runs.CUT)
-                done = self.gyre("bisect", "store/latest", "--time-budget", "120", status=0, timeout=200)
-                why.assert_in(done.out)
-                self.check_the_run_that_passes(done)
-
-    def check_the_run_that_passes(self, done):
-        Message("visible-process").assert_in(done.out)
+    def test_a_needed_item_of_a_shrunk_run(self):
+        self.shrunk("broadcast", "cpp-broadcast-flood", None, runs.CUT)
+        done = self.gyre("bisect", "store/latest", "--time-budget", "120", status=0, timeout=200)
         passing = re.search(r" diff \S+ (\S+)\n", done.out).group(1)
         # It does pass, and again; and gyre diff tells the decision, and the verdicts. With so few operations it may
         # be that none of a kind succeeds.
@@ -65,43 +53,11 @@ class Bisect(runs.RunsTestCase):
         self.assertRegex(both.out, r":\n  first   invalid \(\S+\)\n(    .*\n)+  second  (valid\n|(invalid|unknown) "
                                    r"\(no-success\)\n(    .*\n)+)$")
 
-    @runs.wide
-    def test_a_second_vote(self):
-        """A node votes twice in term 2. That is named, and none of the many messages before it."""
-        if not os.path.samefile(os.path.join(ROOT, "build"), os.environ.get("GYRE_BUILD", "build")):
-            self.skipTest("seeds/ names programs in build/, and this is another build directory")
-        store = self.path("store")
-        for words in (("replay", "seeds/rare-cpp-durable-raft-forgets-vote.json"),
-                      ("bisect", f"{store}/latest", "--time-budget", "120")):
-            done = runs.subprocess.run([runs.GYRE, *words, "--store", store], cwd=ROOT, capture_output=True, text=True,
-                                       timeout=200, check=False)
-        Message("why-sent-vote-term").assert_in(done.stdout)
-
     def test_it_fails_whatever_is_decided(self):
         self.gyre("test", "-w", "echo", "--bin", runs.node("bad/init-error.py"), "--seed", "1", "--node-count", "1",
                   "--time-limit", "1", status=1)
         done = self.gyre("bisect", "store/latest", status=2)
         Message("no-decision-found-makes").assert_in(done.out)
-
-    def test_it_is_visible_from_the_read_on_after_which_none_returns_it(self):
-        # Messages take 200 ms, so that most reads miss what is only under way.
-        self.gyre("test", "-w", "broadcast", "--bin", runs.built("cpp-broadcast-flood"), "--seed", "10", "--time-limit", "4",
-                  "--rate", "30", "--latency", "200", "--p-loss", "0.004", status=1)
-        done = self.gyre("bisect", "store/latest", "--time-budget", "1")
-        element = int(re.search(r"^lost: \D*(\d+)", done.out).group(1))
-        visible = re.search(r"(?m)^\w[^\d\n]*  (\d\S*)s\b[^\n]* read ", done.out).group(1)
-        history = self.history()
-        invoked, reads = {}, []  # where a read was invoked, where it ended, whether it has the element
-        for op in history:
-            if op["f"] == "read" and op["type"] == "invoke":
-                invoked[op["process"]] = op["index"]
-            elif op["f"] == "read" and op["type"] == "ok":
-                reads.append((invoked[op["process"]], op["index"], element in op["value"]))
-        added = next(op["index"] for op in history
-                     if op["type"] == "ok" and op["f"] == "broadcast" and op["value"] == element)
-        after = max([begin for begin, _, present in reads if present] + [added])
-        first = min(end for begin, end, _ in reads if begin > after)
-        self.assertEqual(round(float(visible) * 1e9), history[first]["time"])
 
     def test_what_does_not_fail(self):
         self.gyre("test", "-w", "echo", "--bin", runs.built("cpp-echo"), "--seed", "1", "--time-limit", "1", status=0)
@@ -112,7 +68,7 @@ class Bisect(runs.RunsTestCase):
     def test_a_crash(self):
         self.gyre("test", "-w", "echo", "--bin", runs.node("bad/killed.py"), "--seed", "1", "--time-limit", "3", status=1)
         done = self.gyre("bisect", "store/latest", "--time-budget", "600")
-        Message("visible-signal").assert_in(done.out)
+        self.assertRegex(done.out, r"^signal: n\d ")
 
 
 class Diff(runs.RunsTestCase):

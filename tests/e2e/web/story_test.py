@@ -131,27 +131,16 @@ class Story(unittest.TestCase):
         self.assertEqual(browser.text("#headline"), second)
         self.assertEqual(browser.text(".tabs [aria-pressed=true]"), f"element {re.search(r'[Ee]lement ([0-9]+)', second)[1]}")
 
-    def test_it_begins_at_the_cause(self):
+    def test_a_shrunk_run_marks_the_messages_that_it_needs(self):
         browser = self.browser
-        run = make_run(self.store, "-w", "lin-kv", "--concurrency", "4", "--latency", "50", "--latency-dist", "exponential",
-                       "--node-count", "1", "--rate", "10", "--time-limit", "5", "--seed", "53", "--bin", f"{NODES}/cpp-cached-kv",
-                       "--", "--bug", "keeps-late-reads")
-        for command in ("bisect", "shrink"):
-            subprocess.run([GYRE, command, os.path.join(self.store, run), "--store", self.store], capture_output=True, check=False)
-        self.open(run)
-        Message("why-got-read-ok").assert_in(browser.text("#cause .answer"))
-        self.assertFalse(browser.js("return document.querySelector('#excerpt').open;"))
+        run = make_run(self.store, "-w", "broadcast", "--node-count", "2", "--rate", "10", "--time-limit", "2", "--p-loss", "0.2",
+                       "--seed", "1", "--bin", f"{NODES}/cpp-broadcast-flood")
+        subprocess.run([GYRE, "shrink", os.path.join(self.store, run), "--store", self.store], capture_output=True, check=False)
+        self.open(os.readlink(os.path.join(self.store, "latest")))
+        self.assertEqual(browser.js("return [...document.querySelectorAll('.message.blamed')].map((g) => g.classList.contains('lost'));"), [True])
         least, text = browser.js(CONTRASTS, "#story")[0]
         self.assertGreaterEqual(least, 4.5, text)
-        arrow = "const line = document.querySelector('.blamed line'); return [line.x1.baseVal.value, line.x2.baseVal.value];"
-        sent, arrived = browser.js(arrow)
-        browser.click("#which-run button:last-child")
-        self.hash("passes=1")
-        self.assertEqual(browser.js(arrow)[0], sent)
-        self.assertLess(browser.js(arrow)[1], arrived)
-        self.assertIsNone(browser.js("return document.querySelector('.operation.wrong');"))
-        browser.key("p")
-        self.assertEqual(browser.js(arrow), [sent, arrived])
+        self.open(run)
         browser.wait("document.querySelector('#smaller a')")
         self.assertIn(os.readlink(os.path.join(self.store, "latest")), browser.js("return document.querySelector('#smaller a').href;"))
 

@@ -21,7 +21,6 @@
 #include "tests/e2e/golden/golden.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/trace/chains.h"
-#include "tools/trace/recorder.h"
 #include "tools/trace/traffic.h"
 #include "tools/web/windows.h"
 
@@ -105,7 +104,7 @@ TEST_CASE("what a client sends as it has its answer is its next request") {
   CHECK(ChainOf(*trace, 1, 4'000, 4'000, 9'000) == std::vector<uint32_t>{2});
 }
 
-TEST_CASE("a journal and a recording of the same run have the same links") {
+TEST_CASE("a response is linked to its request, also after a restart") {
   const Scratch scratch;
   const std::vector<JournalRecord> records = {
       Record(Kind::kEndpoint, 0, 0, 0, 0, "n1"),
@@ -120,16 +119,11 @@ TEST_CASE("a journal and a recording of the same run have the same links") {
       Record(Kind::kSend, 8'000, 1, 0, 15, R"({"type":"old","in_reply_to":7})"),
       Record(Kind::kSend, 9'000, 1, 0, 16, R"({"type":"again","in_reply_to":7})"),
   };
-  TraceRecorder recorder;
-  for (const JournalRecord& record : records) recorder.Record(record);
-  const Trace recorded = Linked(recorder.Take());
-  for (const Trace& trace : {*Built(WriteRecords(scratch / "journal", records)), recorded}) {
-    std::string causes;
-    for (const TraceMessage& m : trace.messages) causes += m.cause == kNoMessageNumber ? "-" : Concat(m.cause);
-    CHECK(causes == "-0--300");
-    CHECK(trace.messages[0].fate == Fate::kTaken);
-  }
-  CHECK(recorded[recorded[0].answer].message == 11);
+  const std::unique_ptr<Trace> trace = Built(WriteRecords(scratch / "journal", records));
+  std::string causes;
+  for (const TraceMessage& m : trace->messages) causes += m.cause == kNoMessageNumber ? "-" : Concat(m.cause);
+  CHECK(causes == "-0--300");
+  CHECK(trace->messages[0].fate == Fate::kTaken);
 }
 
 TEST_CASE("a small story: fates, causes, chains, bodies") {

@@ -35,7 +35,8 @@ std::string SaidOf5(const std::vector<JournalRecord>& records) {
   RunConfig config;
   config.nodes = ServersNamed({"n1", "n2"});
   const Anomaly lost{"lost", Json::ObjectOf({{"element", 5}})};
-  return InWords(FindDeliveryGap(lost, config, History(), **ReadTrace(path))).why;
+  const std::optional<DeliveryGap> gap = FindDeliveryGap(lost, config, History(), **ReadTrace(path));
+  return gap.has_value() ? InWords(*gap) : "";
 }
 
 JournalRecord Message(Kind kind, uint32_t node, uint32_t peer, std::string_view text) {

@@ -1,6 +1,6 @@
 tools_test = executable('tools_test',
-  'anomaly_pictures_test.cc', 'cause_test.cc',
-  'bisector_test.cc', 'call_file_test.cc', 'causes_test.cc', 'check_test.cc', 'connections_test.cc', 'console_test.cc', 'containers_test.cc',
+  'anomaly_pictures_test.cc',
+  'call_file_test.cc', 'causes_test.cc', 'check_test.cc', 'connections_test.cc', 'console_test.cc', 'containers_test.cc',
   'cycle_picture_test.cc', 'decimal_test.cc', 'documents_test.cc', 'drawn_options_test.cc',
   'fault_file_test.cc', 'golden.cc', 'index_test.cc',
   'interpreter_test.cc', 'journal_text_test.cc', 'kinds_test.cc', 'liveness_test.cc', 'messages_test.cc',

@@ -54,9 +54,6 @@ class Excerpter {
       : story_(story), log_(evidence.log()), trace_(*evidence.trace()), messages_(trace_.messages) {
     for (const Moment& moment : story.moments) anchors_.push_back(moment.time.ns());
     for (const uint32_t invoke : story.operations) anchors_.push_back(evidence.OperationAt(invoke).from.ns());
-    if (story.cause.has_value() && story.cause->turning_point.has_value() && !story.cause->is_elsewhere) {
-      anchors_.push_back(story.cause->turning_point->to.ns());
-    }
     const auto [first, last] = std::minmax_element(anchors_.begin(), anchors_.end());
     from_ = messages_.size() <= kMaxBodies ? 0 : *first - kExcerptLead.ns();
     to_ = *last;

@@ -134,8 +134,6 @@ void AddFaultMoments(const Evidence& evidence, bool is_shrunk, Story* story) {
     if (story->crossed.contains(i) && without != FaultNeed::kFails) crossed.push_back(&fault);
   }
   story->assumes = AssumptionsOf(evidence, is_shrunk, *story);
-  // A cause has its own moments.
-  if (!is_shrunk && story->cause.has_value() && story->cause->blame.has_value()) return;
   for (const size_t i : story->needed_faults) needed.push_back(&evidence.faults()[i]);
   if (count > 0 && !is_tested) {
     story->faults_note = NoteOnFaults(count, crossed.size() == 1, is_shrunk, evidence.config());

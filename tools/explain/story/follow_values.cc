@@ -189,8 +189,7 @@ class ValueFollower {
     std::map<Link, double> later;
     for (size_t i = story_.messages.size(); i-- > 0;) {
       const uint32_t number = story_.messages[i];
-      const bool is_required =
-          IsOfClient(trace_.messages[number]) || std::binary_search(story_.blamed.begin(), story_.blamed.end(), number);
+      const bool is_required = IsOfClient(trace_.messages[number]);
       messages_[number] +=
           is_required ? kScoreForRequired : std::max(kScoreForStory / ++later[LinkOf(number)], kMinTrailScore);
     }

@@ -149,10 +149,10 @@ std::vector<std::string_view> AddDecisionItems(std::vector<Decision> decisions, 
           IsOfMessage(item) ? MessageOfDecision(item, decisions, *evidence.trace()) : kNoMessageNumber;
       moments.push_back({Instant(item.at), Moment::Kind::kFault,
                          IsOfMessage(item) ? MessageItemText(item, number, *story, evidence) : OtherItemText(item)});
-      if (number == kNoMessageNumber || items.size() > kMaxListedItems ||
-          std::ranges::count(story->messages, number) > 0)
-        continue;
-      story->messages.insert(std::ranges::upper_bound(story->messages, number), number);
+      if (number == kNoMessageNumber || items.size() > kMaxListedItems) continue;
+      for (std::vector<uint32_t>* list : {&story->messages, &story->blamed}) {
+        if (std::ranges::count(*list, number) == 0) list->insert(std::ranges::upper_bound(*list, number), number);
+      }
     }
     if (!moments.empty()) kinds.push_back(kind);
     InsertItems(moments, kind, story);

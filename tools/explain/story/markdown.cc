@@ -62,7 +62,7 @@ bool RepeatsStory(const Story& story, const Evidence& evidence) {
   if (!words.has_value() || !words->steps.empty()) return false;
   if (const Json* why = story.witness.Find("why"); why != nullptr && *why != Json(story.why)) return false;
   if (AsSentence(words->what.text) != story.headline.text) return false;
-  if (!words->how.empty() && (!ShowsSummary(story) || story.why != SummaryOf(*words))) return false;
+  if (!words->how.empty() && (story.why.empty() || story.why != SummaryOf(*words))) return false;
   return std::ranges::all_of(OperationsOf(story.witness), [&](const NamedOperation& named) {
     const Json holder = Json::ObjectOf({{"op", named.position}});
     return NamesOperation(evidence, holder, "op") && IsMoment(OperationIn(evidence, holder, "op"), story, evidence);
@@ -179,15 +179,11 @@ std::string HeadOf(const Story& story, const Evidence& evidence, const HeadLimit
   if (has_output) {
     text += Concat(Indented(AroundError(story.printed, limits.printed)), "\n");
   }
-  if (ShowsSummary(story) && !repeats_output)
+  if (!story.why.empty() && !repeats_output)
     text += Concat(SummaryInMarkdown(Shortened(story.why, limits.sentence_columns)), "\n");
   if (story.cause.has_value() && !limits.is_short()) text += NeededFaultsInWords(*story.cause);
   if (story.experiments.window.has_value())
     text += Concat("**Window:** ", sentence(InWords(*story.experiments.window)));
-  if (const CauseWords cause = CauseWordsOf(story);
-      !cause.label.empty() && !(limits.is_short() && cause.remedy.empty())) {
-    text += Concat("**", cause.label, ":** ", sentence(cause.why), limits.is_short() ? "" : sentence(cause.evidence));
-  }
   const RunConfig& config = evidence.config();
   if (!story.assumes.empty()) {
     text += Concat("**Assumption:** The system assumes that ", EscapeForMarkdown(InWords(story.assumes)), ". ",
@@ -203,7 +199,7 @@ std::string HeadOf(const Story& story, const Evidence& evidence, const HeadLimit
 
 std::string TimelineSection(const std::string& rows, const std::vector<ReportEvent>& events, const Story& story) {
   if (rows.empty()) return "";
-  std::string legend = story.blamed.empty() ? "" : "`*` marks the cause. ";
+  std::string legend;
   if (!story.experiments.extra.empty()) {
     legend += Concat("`+`: not in the passing run without ", EscapeForMarkdown(story.experiments.without), ". ");
   }
@@ -219,10 +215,6 @@ std::string EndOfLongReport(const Story& story, const Evidence& evidence, const 
     text += Concat("Only the passing run without ", EscapeForMarkdown(story.experiments.without), " has these:\n\n",
                    ShortTimelineRows(story.experiments.missing, {}, "", kScreenLines), "\n");
   }
-  if (!CauseWordsOf(story).remedy.empty() && !story.cause->passing_run.empty()) {
-    text += Concat("## The run without the cause\n\n    ", ProgramName(), " replay ",
-                   ShellWord(story.cause->passing_run), "\n\n");
-  }
   text += "## Reproduce this run\n\n";
   const bool is_pack = !evidence.config().pack.empty();
   if (HasShellCommand(evidence.config()) && !is_pack) text += Concat("    ", ShellCommand(evidence.config()), "\n");
@@ -233,7 +225,8 @@ std::string EndOfLongReport(const Story& story, const Evidence& evidence, const 
   if (!RepeatsStory(story, evidence))
     text += Concat("\n## What the checker says\n\n", CheckerTextInMarkdown(story.reason));
   if (request.suggests_bisect) {
-    text += Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", RunWord(request.directory), "\n");
+    text += Concat("\n## To find what the failure needs\n\n    ", ProgramName(), " bisect ", RunWord(request.directory),
+                   "\n");
   }
   return request.others.empty() ? text : Concat(text, "\n## Other failures of this run\n\n", request.others);
 }

@@ -1,5 +1,5 @@
 story_lib = static_library('story',
-  'answers.cc', 'assumption_words.cc', 'cause_story.cc', 'cause_words.cc', 'command.cc', 'cycle.cc', 'dead_thread.cc', 'elements.cc',
+  'answers.cc', 'assumption_words.cc', 'cause_words.cc', 'command.cc', 'cycle.cc', 'dead_thread.cc', 'elements.cc',
   'event_story.cc', 'evidence.cc', 'excerpt.cc', 'markdown.cc', 'old_value.cc', 'outage.cc', 'machine_words.cc', 'pause_story.cc', 'phrases.cc',
   'possible_values.cc', 'story.cc', 'story_json.cc', 'tellers.cc', 'transaction.cc',
   'call_words.cc', 'follow_requests.cc', 'follow_values.cc', 'report_events.cc', 'report_json.cc', 'request_story.cc',

@@ -5,7 +5,7 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
-#include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/pause_story.h"
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/story/request_story.h"
 #include "tools/explain/story/timeline_rows.h"
@@ -15,13 +15,14 @@
 namespace gyre {
 
 Json CauseReportToJson(const Cause& cause) {
-  const CauseWords words = InWords(cause);
   Json::Array faults;
   for (const FaultNeed& need : cause.faults) {
     faults.push_back(Json::ObjectOf({{"time", need.at.ns()}, {"text", need.fault}, {"without", need.without}}));
   }
-  return Json::ObjectOf(
-      {{"faults", std::move(faults)}, {"label", words.label}, {"text", words.why}, {"evidence", words.evidence}});
+  return Json::ObjectOf({{"faults", std::move(faults)},
+                         {"label", cause.pauses ? "Why" : ""},
+                         {"text", cause.pauses ? PauseSentence(*cause.pauses) : ""},
+                         {"evidence", cause.pauses ? PauseTable(*cause.pauses) : ""}});
 }
 
 Json BlocksToJson(const Story& story) {

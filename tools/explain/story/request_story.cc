@@ -158,7 +158,7 @@ void ReplaceRoutinePackets(const Evidence& evidence, Story* story) {
   std::set<uint32_t> packets;
   std::set<uint32_t> calls;
   for (const uint32_t number : story->messages) {
-    if (IsRoutinePacket(number, evidence) && !std::ranges::binary_search(story->blamed, number)) continue;
+    if (IsRoutinePacket(number, evidence)) continue;
     packets.insert(number);
     calls.insert(evidence.calls().CallOf(number));
   }
@@ -193,7 +193,7 @@ void AddRequests(const Evidence& evidence, Story* story) {
   const CallGraph& graph = evidence.calls();
   const bool is_test = !story->operations.empty() && !evidence.OperationAt(story->operations.back()).command.empty();
   if (is_test || HasNode(evidence.config(), &NodeTraits::defines_operations)) {
-    if (story->blamed.empty()) AddPathMoments(evidence, story);
+    AddPathMoments(evidence, story);
     std::erase_if(story->lines, [&](uint32_t i) {
       return std::none_of(story->moments.begin(), story->moments.end(), [&](const Moment& moment) {
         return moment.kind != Moment::Kind::kWrong && moment.time == evidence.log()[i].time;
@@ -207,7 +207,7 @@ void AddRequests(const Evidence& evidence, Story* story) {
   // pytest lists the whole test before the failed line, which would push the requests off the first screen.
   if (const size_t failed = story->printed.find("\n>   "); failed != std::string::npos)
     story->printed.erase(0, failed + 1);
-  std::set<uint32_t> packets(story->blamed.begin(), story->blamed.end());
+  std::set<uint32_t> packets;
   for (const uint32_t number : story->messages) {
     const uint32_t call = graph.CallOf(number);
     if (call == kNoCall || graph.calls[call].outcome == ServiceCall::Outcome::kStreaming ||

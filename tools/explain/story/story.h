@@ -65,7 +65,7 @@ struct Story {
   std::vector<uint32_t> lines;       // of the evidence's log: rare ones, near the moments
   std::string reason;                // what the checker says, whole
   std::optional<Cause> cause;        // if `gyre bisect` has looked for it
-  std::vector<uint32_t> blamed;      // the messages that it names, ascending
+  std::vector<uint32_t> blamed;      // the messages whose fate is an item of a shrunk run, ascending
 
   Json witness;                        // of an anomaly
   std::string assertion;               // the user's failed assertion or exception, with its values; may be empty

@@ -285,33 +285,6 @@ Json ExcerptIn(Story story, const Evidence& evidence) {
                          {"lines", std::move(lines)}});
 }
 
-Json ValueLanesOf(const std::vector<ValueLane>& lanes) {
-  Json::Object all;
-  for (const ValueLane& lane : lanes) {
-    Json::Array values;
-    // As text: JavaScript would round a large number.
-    for (const auto& [from, value] : lane.values) {
-      values.push_back(Json::ObjectOf({{"from", from.ns()}, {"text", Concat(value)}}));
-    }
-    all.emplace_back(lane.node, std::move(values));
-  }
-  return all;
-}
-
-Json CauseIn(const Story& story) {
-  const CauseWords words = CauseWordsOf(story);
-  if (words.label.empty()) return {};
-  const Blame blame = story.cause->blame.value_or(Blame());
-  return Json::ObjectOf({{"label", words.label},
-                         {"why", words.why},
-                         {"evidence", words.evidence},
-                         {"remedy", words.remedy},
-                         {"number", blame.number},
-                         {"lanes", ValueLanesOf(blame.lanes)},
-                         {"passing_lanes", ValueLanesOf(blame.passing_lanes)},
-                         {"passing", story.cause->passing_picture}});
-}
-
 }  // namespace
 
 Json ToJson(const Story& story, const Evidence& evidence) {
@@ -320,14 +293,12 @@ Json ToJson(const Story& story, const Evidence& evidence) {
   Json::Array blamed;
   for (const uint32_t number : story.blamed) blamed.emplace_back(uint64_t{number});
   return Json::ObjectOf({{"kind", story.kind},
-                         {"cause", CauseIn(story)},
                          {"blamed", std::move(blamed)},
                          {"subject", story.subject},
                          {"headline", HeadlineOf(story)},
                          {"printed", story.printed},
                          {"why", story.why},
                          {"deadline", DeadlineInWords(story.witness)},
-                         {"shows_why", ShowsSummary(story)},
                          {"needed_faults", story.cause.has_value() ? NeededFaultsInWords(*story.cause) : ""},
                          {"faults_note", story.faults_note},
                          {"evidence", BlocksToJson(story)},

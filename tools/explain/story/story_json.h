@@ -10,9 +10,8 @@
 namespace gyre {
 
 // {"kind", "subject", "headline": [{"text", "is": "" | "right" | "wrong"}], "printed", "why", "reason", "expected",
-//  "cause": null | {"label", "why", "evidence", "remedy", "number", "lanes" and "passing_lanes": {node: [{"from",
-//   "text"}]}, "passing": null | the story of the run that passes}, "blamed": [numbers of the messages that it names],
-//  "shows_why", "needed_faults": a text, "faults_note", "evidence" and "requests": as in `gyre explain --json`,
+//  "blamed": [numbers of the messages whose fate is an item of a shrunk run],
+//  "needed_faults": a text, "faults_note", "evidence" and "requests": as in `gyre explain --json`,
 //  "driver": the node that runs the operations of a workload program, or "",
 //  "values": [{"from", "text": "2 or 4", "count"}]: what the key could hold from then on,
 //  "moments": [{"time", "kind": "operation" | "fault" | "log" | "wrong" | "cause", "text", "node" of a log}],

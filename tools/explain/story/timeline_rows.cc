@@ -54,10 +54,7 @@ std::string Row(const ReportEvent& event, size_t time_width) {
     return text.empty() ? "" : Folded(std::string(indent, ' '), text, kTerminalColumns);
   };
   const auto after = [](const char* gap, const std::string& text) { return text.empty() ? "" : gap + text; };
-  const char* const mark = event.is_blamed                       ? "* "
-                           : event.novelty > 0                   ? "+ "
-                           : is_sent || event.kind == Kind::kLog ? "  "
-                                                                 : "";
+  const char* const mark = event.novelty > 0 ? "+ " : is_sent || event.kind == Kind::kLog ? "  " : "";
   const std::string head = Concat(prefix, mark, SenderOf(event));
   const std::string fate = after("  ", event.fate);
   const std::string row = Concat(head, after(is_sent ? "  " : " ", event.body), after("  => ", event.response), fate);
@@ -114,7 +111,7 @@ ShortRow ShortRowOf(const ReportEvent& event, char mark, std::string_view value,
   prefix[prefix.size() - 2] = mark;
   const std::string indent(prefix.size() + 2, ' ');
   const std::string text = ShortTextOf(event, value) + (mark == '-' ? " (only in the passing run)" : "");
-  const bool is_required = event.is_blamed || event.kind == ReportEvent::Kind::kFault;
+  const bool is_required = event.kind == ReportEvent::Kind::kFault;
   constexpr size_t kWordsOfShape = 5;
   return {&event, Folded(prefix, text, kTerminalColumns),
           event.source.empty() ? "" : Folded(indent + "at ", event.source, kTerminalColumns),
@@ -189,7 +186,7 @@ std::string ShortTimelineRows(const std::vector<ReportEvent>& events, const std:
   std::vector<ShortRow> rows;
   rows.reserve(events.size() + missing.size());
   for (const ReportEvent& event : events) {
-    rows.push_back(ShortRowOf(event, event.is_blamed ? '*' : event.novelty > 0 ? '+' : ' ', value, width));
+    rows.push_back(ShortRowOf(event, event.novelty > 0 ? '+' : ' ', value, width));
   }
   // The first difference matters most, because the others follow from it.
   for (const ReportEvent& event : missing) {

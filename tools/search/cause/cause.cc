@@ -6,6 +6,7 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/base/json_fields.h"
+#include "tools/base/time_words.h"
 
 namespace gyre {
 
@@ -14,45 +15,17 @@ constexpr const char* kCauseNames[] = {"pauses", "random-numbers", "plain-order"
                                        "always", "virtual-time",   "unfinished"};
 constexpr const char* kEventNames[] = {"late", "stalls", "runs", "wakes", "times-out", "wants-lock", "ends", "waits"};
 
-static const auto& NamesOfValues(TraceEvent::Kind) { return kEventKinds; }
 static const auto& NamesOfValues(PauseCause::Kind) { return kCauseNames; }
 static const auto& NamesOfValues(ThreadEvent::Kind) { return kEventNames; }
 static const auto& NamesOfValues(Disturbance::Kind) { return kDisturbanceKinds; }
 
 static void ListFields(Share& of, auto visit) { visit("count", of.count), visit("of", of.of); }
-static void ListFields(ValueLane& of, auto visit) { visit("node", of.node), visit("values", of.values); }
-static void ListFields(std::pair<Instant, int64_t>& of, auto visit) {
-  visit("from", of.first), visit("value", of.second);
-}
 
 static void ListFields(FaultNeed& of, auto visit) {
   visit("at", of.at), visit("fault", of.fault), visit("without", of.without);
 }
 
-static void ListFields(EventSummary& of, auto visit) {
-  visit("kind", of.kind), visit("time", of.time), visit("node", of.node), visit("text", of.text);
-  visit("details", of.details), visit("peer", of.peer), visit("message", of.message), visit("sent", of.sent);
-  visit("is_packet", of.is_packet), visit("dropped", of.dropped), visit("client", of.client);
-}
-
-static void ListFields(TurningPoint& of, auto visit) {
-  visit("from", of.from), visit("to", of.to), visit("fail_before", of.fail_before), visit("fail_after", of.fail_after);
-}
-
-static void ListFields(Blame& of, auto visit) {
-  visit("pattern", of.pattern), visit("event", of.event), visit("earlier", of.earlier), visit("third", of.third);
-  visit("trigger", of.trigger), visit("restart", of.restart), visit("nodes", of.nodes), visit("amount", of.amount);
-  visit("passing", of.passing), visit("failing", of.failing), visit("remedy", of.remedy), visit("changed", of.changed);
-  visit("spared", of.spared), visit("control", of.control), visit("others_remain", of.others_remain);
-  visit("number", of.number), visit("lanes", of.lanes), visit("passing_lanes", of.passing_lanes);
-}
-
-static void ListFields(Cause& of, auto visit) {
-  visit("anomaly", of.anomaly), visit("subject", of.subject), visit("cut_short", of.cut_short);
-  visit("is_elsewhere", of.is_elsewhere), visit("faults", of.faults), visit("blame", of.blame);
-  visit("turning_point", of.turning_point), visit("calm", of.calm), visit("passing_run", of.passing_run);
-  visit("passing_picture", of.passing_picture);
-}
+static void ListFields(Cause& of, auto visit) { visit("anomaly", of.anomaly), visit("faults", of.faults); }
 
 static void ListFields(ThreadEvent& of, auto visit) {
   visit("kind", of.kind), visit("time_ns", of.time), visit("span_ns", of.span), visit("thread", of.thread);
@@ -83,6 +56,34 @@ static void ListFields(PauseCause& of, auto visit) {
   visit("machine", of.machine), visit("reruns", of.reruns);
 }
 
+// The members `blame`, `turning_point`, `calm` and `passing_run` of cause.json, in words.
+static std::vector<std::string> StoredAnswerIn(const Json& json) {
+  const auto time = [](const Json& ns) { return RoundedTime(ns.is_int() ? ns.AsInt() : 0); };
+  std::vector<std::string> lines;
+  if (const Json& blame = json.Field("blame"); blame.is_object()) {
+    lines.push_back(Concat("pattern: ", blame.StringField("pattern"), "; remedy: ", blame.StringField("remedy")));
+    for (const char* role : {"earlier", "restart", "trigger", "event", "third", "changed"}) {
+      const Json& event = blame.Field(role);
+      if (!event.is_object()) continue;
+      std::string line = Concat(role, ": ", time(event.Field("time")));
+      for (const char* name : {"node", "kind", "text", "peer", "dropped"}) {
+        if (!event.StringField(name).empty()) line += Concat(" ", event.StringField(name));
+      }
+      const Json& details = event.Field("details");
+      lines.push_back(details.is_object() && !details.AsObject().empty() ? Concat(line, " ", details.Dump()) : line);
+    }
+  }
+  if (const Json& turn = json.Field("turning_point"); turn.is_object()) {
+    lines.push_back(Concat("decided between ", time(turn.Field("from")), " and ", time(turn.Field("to"))));
+  }
+  if (const Json& calm = json.Field("calm"); calm.Field("of").is_int() && calm.Field("of") != Json(0)) {
+    lines.push_back(Concat(calm.Field("count").Dump(), " of ", calm.Field("of").Dump(), " seeds fail without faults"));
+  }
+  if (const std::string& run = json.StringField("passing_run"); !run.empty()) lines.push_back("passing run: " + run);
+  for (std::string& line : lines) line = EscapeForTerminal(line);
+  return lines;
+}
+
 Json ToJson(const PauseCause& cause) { return EncodeFields(cause); }
 
 Json ToJson(const Cause& cause) {
@@ -100,6 +101,7 @@ absl::StatusOr<Cause> CauseFromJson(const Json& json) {
   if (std::string wrong; !DecodeFields(json, &cause, &wrong)) {
     return absl::DataLossError(Concat("its field \"", wrong, "\" is damaged"));
   }
+  cause.stored_answer = StoredAnswerIn(json);
   return cause;
 }
 

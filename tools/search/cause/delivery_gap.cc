@@ -157,13 +157,14 @@ bool LacksSuccess(const Anomaly& anomaly) { return anomaly.kind == "no-success" 
 
 bool MayHaveDeliveryGap(const Anomaly& anomaly) { return IsWrongRead(anomaly) || LacksSuccess(anomaly); }
 
-Cause FindDeliveryGap(const Anomaly& anomaly, const RunConfig& config, const History& history, const Trace& trace) {
-  Cause cause;
-  if (IsWrongRead(anomaly)) cause.gap = StaleReadOf(anomaly.witness, config, history, trace);
-  if (LacksSuccess(anomaly)) cause.gap = RepeatedErrorOf(history, trace);
-  if (anomaly.kind == "lost" && !cause.gap.has_value()) cause.gap = WhyLost(anomaly.witness, config, history, trace);
-  if (anomaly.kind == "no-success" && WereSilent(trace)) cause.gap = {DeliveryGap::Kind::kNoResponses};
-  return cause;
+std::optional<DeliveryGap> FindDeliveryGap(const Anomaly& anomaly, const RunConfig& config, const History& history,
+                                           const Trace& trace) {
+  std::optional<DeliveryGap> gap;
+  if (IsWrongRead(anomaly)) gap = StaleReadOf(anomaly.witness, config, history, trace);
+  if (LacksSuccess(anomaly)) gap = RepeatedErrorOf(history, trace);
+  if (anomaly.kind == "lost" && !gap.has_value()) gap = WhyLost(anomaly.witness, config, history, trace);
+  if (anomaly.kind == "no-success" && WereSilent(trace)) gap = {DeliveryGap::Kind::kNoResponses};
+  return gap;
 }
 
 }  // namespace gyre

@@ -1,6 +1,5 @@
 // The picture of a failure: operations as bars, messages as arrows, faults hatched and log lines as dots, on one time axis.
 // Drawn anew for each frame: it has some hundred elements at most.
-import {valueStretches} from "./cause.js";
 import {duration, svg, visible} from "./dom.js";
 import {BAND, GAP, HEAD, lanesOf, placeOf, wallsOf} from "./picture_lanes.js";
 import {evenScale, trueScale} from "./scale.js";
@@ -46,23 +45,20 @@ function packetLabel({label, news, sent, ended}) {
 }
 
 export class Picture {
-  // `story`: of the server's answer. `nodes`: all of the run, in their order. `alike`: the stories that share the time axis
-  // and the lanes, so that from one picture to the other only the differences move.
-  constructor(story, nodes, alike) {
+  // `story`: of the server's answer. `nodes`: all of the run, in their order.
+  constructor(story, nodes) {
     this.story = story;
-    const all = (member) => alike.flatMap((each) => each[member]);
-    this.cast = {messages: all("messages"), faults: alike[0].faults};
     this.nodes = nodes;
     this.even = false;
     this.share = 1;    // of the glide to that spacing
     this.cursor = null;
     this.hot = null;   // the key of the event that is pointed at
-    this.end = Math.max(...all("moments").map(({time}) => time), ...alike.map(({end}) => end ?? 0));
+    this.end = Math.max(...story.moments.map(({time}) => time), 0);
     const clipped = (from, to) => [from, Math.max(Math.min(to, this.end), from)];
-    this.open = all("operations").map(({from, to}) => clipped(from, to));
+    this.open = story.operations.map(({from, to}) => clipped(from, to));
     const instants = (times) => times.map((time) => [time, time]);
-    this.spans = [...instants(this.open.flat()), ...instants(all("moments").map(({time}) => time)),
-      ...all("messages").filter(({sent}) => sent < this.end).flatMap(({sent, ended, port}) =>
+    this.spans = [...instants(this.open.flat()), ...instants(story.moments.map(({time}) => time)),
+      ...story.messages.filter(({sent}) => sent < this.end).flatMap(({sent, ended, port}) =>
         port && ended - sent > LATE ? instants(clipped(sent, ended)) : [clipped(sent, ended)])];
     this.begin = Math.min(...this.spans.map(([from]) => from));
     this.element = svg("svg", {class: "picture-of-failure", role: "img", "aria-label": this.words()});
@@ -90,7 +86,7 @@ export class Picture {
       const starts = Object.values(this.scales).map((each) => this.inside(each.x(operation.from), wide));
       return [Math.min(...starts), Math.max(...starts) + wide + GAP];
     };
-    this.layout = lanesOf({...this.story, ...this.cast}, this.nodes,
+    this.layout = lanesOf(this.story, this.nodes,
       {room: Math.min(width - this.left - 8, WIDEST_WORDS), widthOf: (text) => widthOf(text, WORDS), wordsOf, extentOf});
     this.walls = wallsOf(this.story, this.layout);
     this.draw();
@@ -135,14 +131,13 @@ export class Picture {
     this.arrows = story.messages.map((message) => this.arrow(message));
     this.homes = story.operations.map((operation, i) => this.home(operation, i));
     const operations = story.operations.map((operation, i) => this.operation(operation, i));  // their words take room first
-    const values = this.values();
     // The labels of the blamed messages take room first.
     const isBlamed = (i) => story.blamed?.includes(story.messages[i].number) ?? false;
     const messages = [...story.messages.keys()].sort((a, b) => isBlamed(b) - isBlamed(a));
     this.element.replaceChildren(
       svg("defs", {}, svg("pattern", {id: "hatch", width: 6, height: 6, patternUnits: "userSpaceOnUse", patternTransform: "rotate(45)"},
         svg("line", {y2: 6, class: "hatch"}))),
-      ...this.lanes(), ...values, ...this.moments(), ...this.band(), ...this.faults(), ...this.axis(),
+      ...this.lanes(), ...this.moments(), ...this.band(), ...this.faults(), ...this.axis(),
       ...messages.map((i) => this.message(story.messages[i], i, isBlamed(i))).filter(Boolean),
       ...this.lines(), ...operations,
       ...(this.cursor === null ? [] : [svg("line", {class: "cursor", x1: this.x(this.cursor), x2: this.x(this.cursor), y1: HEAD - 24, y2: layout.height})]));
@@ -202,21 +197,6 @@ export class Picture {
         words ? svg("text", {x: x + 6, y: HEAD + 16}, words) : null);
     });
     return [svg("text", {x: 0, y: HEAD + 16}, svg("tspan", {class: "name"}, subject), this.narrow ? "" : " is"), ...parts.filter(Boolean)];
-  }
-
-  // Below each node's lane, the number that the cause is about.
-  values() {
-    const {number, lanes} = this.story.cause ?? {};
-    return valueStretches(lanes ?? {}).filter(({node}) => this.layout.lanes.has(node)).map(({node, from, to, text, apart}) => {
-      const [x, y] = [Math.max(this.x(from), this.left + 14), this.layout.lanes.get(node).y + 2];
-      const width = (to === null ? this.width : this.x(to)) - x;
-      if (width < 1) return null;
-      const whole = visible(`${number} ${text}`);
-      const words = [apart ? `${whole}, behind` : whole, whole, visible(text)].find((each) => widthOf(each, LABEL) + 6 < width);
-      if (words) this.taken.push([x, y, x + widthOf(words, LABEL) + 6, y + 14]);
-      return svg("g", {class: `value${apart ? " apart" : ""}${this.later(from)}`}, svg("title", {}, whole),
-        svg("rect", {x, y, width: Math.max(width - 1, 1), height: 14}), words ? svg("text", {x: x + 3, y: y + 11}, words) : null);
-    }).filter(Boolean);
   }
 
   // Their numbers above, each as near to its instant as the others leave room.

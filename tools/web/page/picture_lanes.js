@@ -71,7 +71,7 @@ export function lanesOf(story, nodes, text) {
   if (story.operations.length) named.add(story.driver);  // it sends the requests of all clients
   const others = nodes.filter((node) => !named.has(node));  // a container with test commands has their rows
   const shown = nodes.length > MOST_NODES || !story.operations.length ? others.filter((node) => taking.has(node)) : others;
-  const {clients, rows, y: below} = clientsOf(story, HEAD + (story.values.length || story.keepsBand ? BAND : -6), text);
+  const {clients, rows, y: below} = clientsOf(story, HEAD + (story.values.length ? BAND : -6), text);
   let y = below;
   const lanes = new Map();
   const add = (name, role, gap) => lanes.set(name, {y: y += gap, role});

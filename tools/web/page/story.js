@@ -1,8 +1,7 @@
 // What went wrong in a run, told on one screen: a sentence, the moments that made it come about, a picture and the nodes'
 // logs. All of it is drawn from the server's answer, which a report has in itself. The address holds which failure is
-// shown, the instant that is looked at, how the picture is spaced, and whether it shows the run that passes.
+// shown, the instant that is looked at, and how the picture is spaced.
 import {readAddress, timeFrom, timeText, writeAddress} from "./address.js";
-import {causeElements, passingStory} from "./cause.js";
 import {cycleElement} from "./cycle.js";
 import {el, replace, visible} from "./dom.js";
 import {Picture} from "./picture.js";
@@ -12,7 +11,7 @@ import {StoryLog} from "./story_log.js";
 import {Strip} from "./strip.js";
 import {waterfallElement} from "./waterfall.js";
 
-const OWN = ["failure", "at", "steps", "passes"];  // members of the address
+const OWN = ["failure", "at", "steps"];  // members of the address
 const MOST_TABS = 6;                               // until asked for more
 const OPEN_EVIDENCE = 2;                           // more would push the picture off the screen
 
@@ -55,14 +54,13 @@ export class StoryView {
     this.failure = this.answer.stories[failure] ? failure : this.first;
     this.at = timeFrom(words.get("at"));
     this.even = words.get("steps") === "1";
-    this.passes = words.get("passes") === "1";
   }
 
   write() {
     clearTimeout(this.writing);
     this.writing = setTimeout(() => writeAddress(OWN, [
       ...(this.failure !== this.first ? [["failure", this.failure + 1]] : []), ...(this.at === null ? [] : [["at", timeText(this.at)]]),
-      ...(this.even ? [["steps", 1]] : []), ...(this.passes ? [["passes", 1]] : [])]), 150);
+      ...(this.even ? [["steps", 1]] : [])]), 150);
   }
 
   get story() { return this.answer.stories[this.failure]; }
@@ -70,16 +68,12 @@ export class StoryView {
   // All of one failure.
   show() {
     const {story} = this;
-    const passing = passingStory(story);
-    this.passes &&= passing !== null;
-    this.pictured = this.passes ? passing : story;
-    this.events = eventsOf(this.pictured);
+    this.events = eventsOf(story);
     this.drawTabs();
     replace(this.headline, story.headline.map(({text, is}) => is ? el("em", {class: is}, visible(text)) : visible(text)));
     this.printed.hidden = !story.printed;
     replace(this.printed, visible(story.printed));
-    replace(this.cause, story.needed_faults ? el("p", {class: "words"}, visible(story.needed_faults.trim().replace("\n\n", "\n"))) : null,
-      causeElements(story.cause));
+    replace(this.cause, story.needed_faults ? el("p", {class: "words"}, visible(story.needed_faults.trim().replace("\n\n", "\n"))) : null);
     replace(this.note, (story.faults_note ?? "").split("`").map((part, i) => i % 2 ? el("code", {}, part) : part));
     this.note.hidden = !story.faults_note;
     replace(this.evidence, (story.evidence ?? []).map(({title, lines}, i) => lines.length === 0 ? el("p", {class: "words"}, visible(title))
@@ -87,27 +81,23 @@ export class StoryView {
     replace(this.cycle, cycleElement(story));
     replace(this.requests, waterfallElement(story));
     this.element.classList.toggle("has-requests", this.requests.hasChildNodes());
-    const why = story.shows_why ?? !story.cause?.remedy ? story.why : "";  // one answer
-    replace(this.why, visible([why, story.deadline].filter(Boolean).join(" ")));
+    replace(this.why, visible([story.why, story.deadline].filter(Boolean).join(" ")));
     replace(this.checker, visible(story.reason));
     replace(this.excerpt, excerptElement(story, this.links));
     this.moments.hidden = story.moments.length < 2;  // the headline says it
     replace(this.moments, story.moments.map((moment, i) => el("li", {}, el("button", {"data-time": moment.time, onclick: () => this.look(moment.time)},
       el("span", {class: `badge ${moment.kind}`}, i + 1), el("time", {}, secondsText(moment.time)), visible(moment.text)))));
     this.drawn = null;
-    this.picture = new Picture(this.pictured, this.answer.nodes, passing ? [story, passing] : [story]);
+    this.picture = new Picture(story, this.answer.nodes);
     this.picture.even = this.even;
-    this.log = new StoryLog(this.pictured, (time) => this.look(time));
+    this.log = new StoryLog(story, (time) => this.look(time));
     this.frame = el("div", {class: "frame-of-picture"}, this.picture.element, this.bubble);
     this.spacing = el("div", {class: "switch", role: "group", "aria-label": "Spacing of the picture"},
       [[false, "To scale"], [true, "Step by step"]].map(([even, text]) => el("button", {"data-even": String(even), onclick: () => this.space(even)}, text)));
-    const runs = passing && el("div", {class: "switch", id: "which-run", role: "group", "aria-label": "The run in the picture"},
-      [[false, "Failing run"], [true, visible(story.cause.remedy)]].map(([passes, text]) =>
-        el("button", {"aria-pressed": String(passes === this.passes), onclick: () => this.turn(passes)}, text)));
     const picture = this.picture.isWorthwhile
-      ? el("section", {class: "happened", "aria-label": "What happened"}, el("div", {class: "bar"}, el("h2", {}, "What happened"), keys(this.answer), runs, this.spacing),
+      ? el("section", {class: "happened", "aria-label": "What happened"}, el("div", {class: "bar"}, el("h2", {}, "What happened"), keys(this.answer), this.spacing),
         this.strip.isWorthwhile ? this.strip.element : null, this.frame) : null;
-    this.stage.classList.toggle("alone", story.lines.length + story.traffic.length === 0 || !picture);  // as wide for both runs
+    this.stage.classList.toggle("alone", story.lines.length + story.traffic.length === 0 || !picture);
     replace(this.stage, picture, this.log.isEmpty ? null : this.log.element);
     this.listen();
     this.drawSpacing();
@@ -129,13 +119,6 @@ export class StoryView {
     Object.assign(this, {failure, at: null});
     this.show();
     this.write();
-  }
-
-  // Shows the run that passes, or the one that failed.
-  turn(passes) {
-    Object.assign(this, {passes, at: null});
-    this.show();
-    this.element.querySelector("#which-run [aria-pressed=true]")?.focus({preventScroll: true});
   }
 
   space(even) {
@@ -187,7 +170,7 @@ export class StoryView {
   key(e) {
     if (e.ctrlKey || e.metaKey || e.altKey || e.target.closest?.("input, select, textarea, canvas, #whole")) return;
     const keys = {ArrowRight: () => this.step(1), ArrowLeft: () => this.step(-1), Escape: () => this.look(null), t: () => this.space(!this.even),
-      p: () => this.turn(!this.passes), n: () => this.choose((this.failure + 1) % this.answer.stories.length)};
+      n: () => this.choose((this.failure + 1) % this.answer.stories.length)};
     if (!keys[e.key]) return;
     e.preventDefault();
     keys[e.key]();
@@ -220,7 +203,7 @@ export class StoryView {
   // What the bubble says of a thing in the picture.
   about(key) {
     const [kind, number] = key.split(" ");
-    const story = this.pictured;
+    const {story} = this;
     const moment = (each) => ({title: `${Number(number) + 1}`, time: each.time, fate: "", body: visible(each.text)});
     return {message: () => aboutMessage(story.messages[number]), operation: () => aboutOperation(story.operations[number]),
       line: () => aboutLine(story.lines[number]), fault: () => aboutFault(story.faults[number]), moment: () => moment(story.moments[number])}[kind]();
@@ -228,7 +211,7 @@ export class StoryView {
 
   tell(key, time, {title, fate, body}, pointer = null) {
     const [kind, number] = key.split(" ");
-    const links = pointer || this.passes ? null : {message: () => this.links?.message(this.story.messages[number].number),
+    const links = pointer ? null : {message: () => this.links?.message(this.story.messages[number].number),
       operation: () => this.links?.operation(this.story.operations[number].position)}[kind];
     replace(this.bubble, el("p", {}, el("b", {}, title), ` ${secondsText(time, 6)}${fate ? `, ${fate}` : ""}`), el("p", {class: "body"}, body),
       links && this.links ? el("button", {onclick: links}, "Show in the whole run") : null);

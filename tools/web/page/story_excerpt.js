@@ -11,7 +11,7 @@ function messageRow(message, story, links) {
   return {time: message.sent, kind, who, what: [body, " ", el("i", {}, fate + again + (message.note ? `; ${visible(message.note)}` : ""))]};
 }
 
-// Returns null if the story has no excerpt, as with real servers. The table starts expanded unless a root cause was found.
+// Returns null if the story has no excerpt, as with real servers.
 export function excerptElement(story, links) {
   const {excerpt} = story;
   if (!excerpt?.messages.length) return null;
@@ -24,6 +24,6 @@ export function excerptElement(story, links) {
   const list = el("div", {class: "rows", tabindex: "0", role: "group", "aria-label": "From the journal"}, el("table", {}, el("tbody", {},
     rows.map(({time, kind, who, what}) => el("tr", {class: kind}, el("td", {}, secondsText(time, 6)), el("td", {}, who), el("td", {}, what))))));
   const toFirstMoment = () => { list.scrollTop = Math.max((list.querySelector(".heading")?.offsetTop ?? 0) - list.clientHeight / 3, 0); };
-  return el("details", {id: "excerpt", open: !story.cause?.remedy, ontoggle: toFirstMoment},
+  return el("details", {id: "excerpt", open: true, ontoggle: toFirstMoment},
     el("summary", {}, `From the journal: ${excerpt.messages.length} of ${excerpt.of} messages that may be relevant`), list);
 }

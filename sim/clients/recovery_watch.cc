@@ -5,8 +5,9 @@
 //
 //   - The node may be a follower. It is not one if two nodes took turns in serving that kind of operation before the
 //     first fault, or if they do so now. In between, an old leader and a new one may both have served for a while.
-//   - Other arguments avoid it, as with a seat that is taken. The node has then refused the same arguments before and
-//     after it served other ones, and has never served arguments that it had refused with that error.
+//   - Other arguments avoid it, as with a seat that is taken. The node has then refused the same arguments twice,
+//     has served other ones after each refusal, and has never served arguments that it had refused with that error.
+//     Without the last success, the second refusal could be the start of an outage.
 //
 // Any other failure that depends on the data may still be correct, as with a shop that is sold out. It is an
 // unproven outage. Timeouts are too, once a patient probe has got a result: a read may be slow because the data has
@@ -58,14 +59,14 @@ void RecoveryWatch::CountTurn(const Attempt& attempt, std::optional<Instant> cal
 bool RecoveryWatch::IsAvoidable(const Attempt& attempt, Habits* habits) {
   const auto earlier = habits->declined.find(attempt.arguments);
   const bool is_known = earlier != habits->declined.end();
-  if (attempt.answer == Answer::kServed && is_known) habits->follows_arguments[earlier->second.error] = false;
+  if (attempt.answer == Answer::kServed && is_known) habits->follows_arguments[earlier->second.error] = UINT64_MAX;
   if (attempt.answer != Answer::kDeclined) return false;
   const DeclinedArguments now = {records_[{std::nullopt, attempt.node, attempt.f}].served, HashOfError(attempt.error)};
   if (is_known && earlier->second.error == now.error && earlier->second.served < now.served) {
-    habits->follows_arguments.try_emplace(now.error, true);
+    habits->follows_arguments.try_emplace(now.error, now.served);
   }
   habits->declined[attempt.arguments] = now;
-  return habits->follows_arguments.contains(now.error) && habits->follows_arguments[now.error];
+  return habits->follows_arguments.contains(now.error) && habits->follows_arguments[now.error] < now.served;
 }
 
 void RecoveryWatch::Add(const Attempt& attempt, std::optional<Instant> calm_since) {

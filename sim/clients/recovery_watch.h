@@ -74,7 +74,8 @@ class RecoveryWatch {
   struct Habits {
     uint64_t turns = 0;
     absl::flat_hash_map<uint64_t, DeclinedArguments> declined;  // by a hash; looked up only
-    std::map<uint64_t, bool> follows_arguments;                 // by a hash of the error
+    // By a hash of the error: Record::served at the second refusal of some arguments, or UINT64_MAX once disproved.
+    std::map<uint64_t, uint64_t> follows_arguments;
   };
   struct Kind {
     std::map<uint32_t, Habits> nodes;

@@ -26,7 +26,7 @@ endforeach
 # The first list draws each kind of run and habit. With the second, it draws each defect too.
 habit_seeds = ','.join(['5008,5036,5053,5076,5092,5111,5116,5120,5121,5132,5136,5153,5174,5208,5216,5272,5273,5277',
   '5281,5285,5286,5295,5298,9017,10062'])
-defect_seeds = '5011,5058,5082,5097,5145,5152,5163,5187,5211,5212,5214,5220,5223,5237,5245,5246,5297,14016'
+defect_seeds = '5011,5058,5082,5097,5145,5152,5163,5187,5211,5212,5214,5220,5223,5237,5245,5246,5297,14016,18259'
 twins_seeds = habit_seeds + ',' + defect_seeds
 foreach name, how : {'habits': ['long', ['--seeds', habit_seeds]], 'defects': ['long', ['--seeds', defect_seeds, '--only', 'twin']],
     'wide': ['wide', ['--seeds', '1-300', '--shrink']]}

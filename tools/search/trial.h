@@ -51,7 +51,7 @@ struct Trial {
   // The rest is set only if the request asked for details.
   bool has_details = false;
   std::shared_ptr<const History> history;
-  std::vector<TakenDecision> decisions;         // in order
+  std::vector<TakenDecision> decisions;  // in order
   Instant main_start;
   std::shared_ptr<const DelayTape> tape;
   std::shared_ptr<const RunConfig> scripted;  // as from WithRecordedScript, if the request asked for it
@@ -67,10 +67,10 @@ using TrialRunner = std::function<absl::StatusOr<RunResult>(size_t number, const
 struct TrialRequest {
   bool wants_details = false;
   bool wants_script = false;
-  const FailureGate* only_for = nullptr;                 // details of other runs are not wanted
-  Describer describe = nullptr;                          // gives the summary its `text` and `leak`
-  const LineReport* lines = nullptr;                     // the reply has the lines that are new
-  std::string_view wanted_text = {};                     // for MarkWantedText; Trials sets it
+  const FailureGate* only_for = nullptr;  // details of other runs are not wanted
+  Describer describe = nullptr;           // gives the summary its `text` and `leak`
+  const LineReport* lines = nullptr;      // the reply has the lines that are new
+  std::string_view wanted_text = {};      // for MarkWantedText; Trials sets it
   TrialRunner run = nullptr;
   size_t number = 0;  // of the candidate
 };

@@ -333,7 +333,7 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
     const Answer answer = AnswerOf(thread, op, completion.answer);
     const Attempt::Wait overdue = thread.patience == Duration()                  ? kCutShort
                                   : answer == Answer::kServed || IsRejection(op) ? kLate
-                                                                                 : kEnough;
+                                                                                 : kInVain;
     const bool must_recover = spec_.must_recover && thread.index < context_.steady;
     watch_.Add({.node = static_cast<uint32_t>(thread.index % servers_.size()),
                 .f = std::string(op.f.text()),

@@ -1,8 +1,10 @@
 // Each node is probed, with one operation at a time, until it has answered or its time is over. The pauses grow with
 // the time that has passed, so a wait of minutes costs few operations. A workload draws its own operations, so a rare
 // kind may not come up: a subject that has not failed yet gets only a limited number of probes. An operation may also
-// usually fail, so an unproven outage gets more probes when its time is over. So does an operation that has timed out,
-// because it may only be slow: those probes wait longer.
+// usually fail, so an unproven outage gets more probes when its time is over.
+//
+// An operation that times out may only be slow. So in the middle of the check, probes are patient until one of them has
+// decided that. If none has, they are again after the deadline.
 #include "sim/clients/recovery.h"
 
 #include <algorithm>
@@ -24,11 +26,9 @@ constexpr Duration kGapBetweenProbes = Milliseconds(10);
 constexpr uint64_t kProbesForUntriedSubject = 8;
 constexpr uint64_t kMaxProbes = 60;
 
-bool NeedsPatience(const Outage& outage) { return outage.is_proven() && outage.last.wait == Attempt::Wait::kCutShort; }
-
 // More probes could not change the verdict.
 bool IsSettled(const Outage& outage) {
-  return outage.last.wait == Attempt::Wait::kLate || (outage.is_proven() && !NeedsPatience(outage));
+  return outage.is_proven() ? !outage.may_be_slow : outage.last.wait == Attempt::Wait::kLate;
 }
 
 class ProbeGenerator : public Generator {
@@ -57,9 +57,7 @@ class ProbeGenerator : public Generator {
     }
     if (offered_.free_threads.empty()) return Pending{wake};
     Generated next = workload_->Next(offered_);
-    if (Emit* emit = std::get_if<Emit>(&next); emit != nullptr && context.now >= plan_.deadline) {
-      if (std::ranges::any_of(outages, NeedsPatience)) emit->patience = plan_.patience;
-    }
+    if (Emit* emit = std::get_if<Emit>(&next)) emit->patience = PatienceAt(context.now, outages);
     const Pending* pending = std::get_if<Pending>(&next);
     if (pending == nullptr) return next;
     if (context.now >= plan_.deadline) return Exhausted{};
@@ -89,6 +87,14 @@ class ProbeGenerator : public Generator {
   };
 
   size_t LaneOf(int32_t thread) const { return static_cast<size_t>(thread) % lanes_.size(); }
+
+  // A patient probe ends well before the deadline, so that ordinary ones still notice a late recovery.
+  Duration PatienceAt(Instant now, const std::vector<Outage>& outages) const {
+    const Duration left = plan_.deadline - now;
+    const bool is_time = left <= Duration() || (left >= plan_.patience * 2 && left <= plan_.patience * 3);
+    const bool is_needed = std::ranges::any_of(outages, &Outage::is_proven) && std::ranges::none_of(outages, IsSettled);
+    return is_time && is_needed ? plan_.patience : Duration();
+  }
 
   // Instant::Max() if the lane needs no more probes.
   Instant DueTimeOf(uint32_t index, const std::vector<Outage>& outages, const GeneratorContext& context) const {

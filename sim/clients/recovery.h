@@ -36,7 +36,7 @@ struct ProbePlan {
   bool follows_faults = false;  // otherwise the load has just shown which operations work
   bool is_per_client = false;   // each client must recover, and not only each node
   Instant deadline;
-  Duration patience = {};  // of a probe after the deadline, which tells a slow operation from one that never ends
+  Duration patience = {};  // of a patient probe, which tells a slow operation from one that never ends
 };
 // Emits operations of `workload` until `watch`, which is borrowed, has no outage, or until the deadline.
 GeneratorPtr Probes(std::shared_ptr<Generator> workload, const RecoveryWatch* watch, const ProbePlan& plan);

@@ -73,6 +73,7 @@ void RecoveryWatch::Add(const Attempt& attempt, std::optional<Instant> calm_sinc
   Kind& kind = kinds_[attempt.f];
   CountTurn(attempt, calm_since, &kind);
   if (attempt.wait == Attempt::Wait::kLate) late_ = attempt;
+  if (late_.has_value() && late_->f == attempt.f && attempt.answer == Answer::kServed) late_.reset();
   // An exception passes for a refusal only while its kind of operation has never worked (ClientThreads::AnswerOf).
   if (attempt.answer == Answer::kServed && records_[{std::nullopt, std::nullopt, attempt.f}].served == 0) {
     for (auto& [subject, record] : records_) {
@@ -91,6 +92,7 @@ void RecoveryWatch::Add(const Attempt& attempt, std::optional<Instant> calm_sinc
     // A node or a client may also fall silent during the check.
     if (subject.f.empty() && answer == Answer::kNone && std::exchange(record.best, answer) != answer) record.probes = 0;
     ++record.probes;
+    record.has_waited = record.has_waited || attempt.wait == Attempt::Wait::kInVain;
     record.best = std::max(record.best, answer);
   };
   add({std::nullopt, std::nullopt, attempt.f});
@@ -129,10 +131,11 @@ Outage RecoveryWatch::OutageOf(const ProbeSubject& subject, const Record& record
   // A report names the last kind of operation of a silent node, and so needs the last success of that kind.
   const auto of_kind = records_.find({subject.thread, subject.node, record.last.f});
   const Instant served = of_kind == records_.end() ? record.last_served : of_kind->second.last_served;
-  if (late_.has_value() && record.last.wait != Attempt::Wait::kEnough) {
+  const bool may_be_slow = !record.has_waited && record.last.wait != Attempt::Wait::kEnough;
+  if (may_be_slow && late_.has_value()) {
     return {subject, std::min(weight, Outage::Weight::kUnproven), record.probes, served, *late_};
   }
-  return {subject, weight, record.probes, served, blamed->last};
+  return {subject, weight, record.probes, served, blamed->last, may_be_slow};
 }
 
 std::vector<Outage> RecoveryWatch::Outages() const {

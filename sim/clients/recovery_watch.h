@@ -37,6 +37,7 @@ struct Outage {
   uint64_t attempts = 0;  // the probes that failed
   Instant last_served;    // when that operation was invoked
   Attempt last;           // that failed
+  bool may_be_slow = false;  // that attempt timed out, and no patient probe has failed
 
   bool is_established() const { return weight != Weight::kUntried && attempts >= kFewestFailedProbes; }
   bool is_proven() const { return weight == Weight::kProven && is_established(); }
@@ -63,6 +64,7 @@ class RecoveryWatch {
     uint64_t failures = 0;  // since the last success
     uint64_t probes = 0;
     Answer best = Answer::kNone;  // of those probes
+    bool has_waited = false;      // a patient probe has failed
     Instant last_served;
     Attempt last;
   };
@@ -93,7 +95,7 @@ class RecoveryWatch {
 
   std::map<ProbeSubject, Record> records_;
   std::map<std::string, Kind> kinds_;
-  std::optional<Attempt> late_;  // the last probe whose result came after the timeout
+  std::optional<Attempt> late_;  // a probe whose result came after the timeout, until its kind is served in time
 };
 
 }  // namespace gyre

@@ -24,6 +24,7 @@ struct Attempt {
     kEnough,
     kCutShort,  // it timed out, and a patient client might have got a result
     kLate,      // a patient client got a result, after the timeout
+    kInVain,    // a patient client got none
   };
 
   uint32_t node = 0;  // index among the nodes that clients ask

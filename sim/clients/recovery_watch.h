@@ -34,9 +34,9 @@ struct Outage {
 
   ProbeSubject subject;
   Weight weight = Weight::kUntried;
-  uint64_t attempts = 0;  // the probes that failed
-  Instant last_served;    // when that operation was invoked
-  Attempt last;           // that failed
+  uint64_t attempts = 0;     // the probes that failed
+  Instant last_served;       // when that operation was invoked
+  Attempt last;              // that failed
   bool may_be_slow = false;  // that attempt timed out, and no patient probe has failed
 
   bool is_established() const { return weight != Weight::kUntried && attempts >= kFewestFailedProbes; }

@@ -76,7 +76,7 @@ struct PauseCause {
 
 Json ToJson(const PauseCause& cause);
 
-// What experiments have shown about a failure. Each search sets the parts that it found.
+// Cause holds the results of the experiments on one failure. Each search sets the parts that it found.
 struct Cause {
   std::string anomaly;            // the kind of the failure
   std::vector<FaultNeed> faults;  // that began before the failure, in order

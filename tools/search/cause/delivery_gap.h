@@ -37,7 +37,7 @@ struct DeliveryGap {
 // False if reading the trace would be in vain.
 bool MayHaveDeliveryGap(const Anomaly& anomaly);
 
-// Of several lost messages it names one to the node that missed the element.
+// FindDeliveryGap prefers a lost message to the node that missed the element. Returns nullopt if it finds no gap.
 std::optional<DeliveryGap> FindDeliveryGap(const Anomaly& anomaly, const RunConfig& config, const History& history,
                                            const Trace& trace);
 
